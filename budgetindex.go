@@ -21,11 +21,23 @@ type budgetIndex struct {
 	byName      map[objectKey]*budgetEntry
 	byNamespace map[string]*namespaceBudgets
 	next        int32
+	found       []*budgetEntry // what over has returned
 }
 
 type namespaceBudgets struct {
-	byLabel map[label][]*budgetEntry
+	keys []keyedBudgets
 	others  []*budgetEntry // that require no label to have one value
+}
+
+// keyedBudgets are those that are filed under labels of one key. The budgets of a namespace
+// go by fewer keys than a pod has labels, so pods are asked for these.
+type keyedBudgets struct {
+	key     string
+	byValue map[string][]*budgetEntry
+}
+
+func (n *namespaceBudgets) indexOf(key string) int {
+	return slices.IndexFunc(n.keys, func(k keyedBudgets) bool { return k.key == key })
 }
 
 type label struct{ key, value string }
@@ -75,32 +87,42 @@ func (x *budgetIndex) file(e *budgetEntry) {
 	}
 	n := x.byNamespace[e.budget.Namespace]
 	if n == nil {
-		n = &namespaceBudgets{byLabel: make(map[label][]*budgetEntry)}
+		n = &namespaceBudgets{}
 		x.byNamespace[e.budget.Namespace] = n
 	}
 	l, ok := required(s)
 	e.plain = ok && len(s.MatchLabels)+len(s.MatchExpressions) == 1
-	if ok {
-		n.byLabel[l] = append(n.byLabel[l], e)
-	} else {
+	if !ok {
 		n.others = append(n.others, e)
+		return
 	}
+	if n.indexOf(l.key) < 0 {
+		n.keys = append(n.keys, keyedBudgets{l.key, make(map[string][]*budgetEntry)})
+	}
+	byValue := n.keys[n.indexOf(l.key)].byValue
+	byValue[l.value] = append(byValue[l.value], e)
 }
 
 func (x *budgetIndex) unfile(e *budgetEntry) {
-	n := x.byNamespace[e.budget.Namespace]
-	if n == nil || e.budget.Selector == nil {
+	s := e.budget.Selector
+	if s == nil || s.Validate() != nil {
 		return
 	}
+	n := x.byNamespace[e.budget.Namespace]
 	is := func(o *budgetEntry) bool { return o == e }
-	if l, ok := required(e.budget.Selector); !ok {
-		n.others = slices.DeleteFunc(n.others, is)
-	} else if list := slices.DeleteFunc(n.byLabel[l], is); len(list) > 0 {
-		n.byLabel[l] = list
+	if l, ok := required(s); ok {
+		i := n.indexOf(l.key)
+		byValue := n.keys[i].byValue
+		if byValue[l.value] = slices.DeleteFunc(byValue[l.value], is); len(byValue[l.value]) == 0 {
+			delete(byValue, l.value)
+		}
+		if len(byValue) == 0 {
+			n.keys = slices.Delete(n.keys, i, i+1)
+		}
 	} else {
-		delete(n.byLabel, l)
+		n.others = slices.DeleteFunc(n.others, is)
 	}
-	if len(n.others) == 0 && len(n.byLabel) == 0 {
+	if len(n.others) == 0 && len(n.keys) == 0 {
 		delete(x.byNamespace, e.budget.Namespace)
 	}
 }
@@ -133,13 +155,14 @@ func required(s *Selector) (l label, ok bool) {
 }
 
 // over returns the budgets that bear on the eviction of the pod, in the order of
-// charging: those that cover it and do not list it as disrupted.
+// charging: those that cover it and do not list it as disrupted. It is for updates: the
+// next call uses the memory again.
 func (x *budgetIndex) over(r Release, p *Pod) []*budgetEntry {
 	n := x.byNamespace[p.Namespace]
 	if n == nil {
 		return nil
 	}
-	var found []*budgetEntry
+	found := x.found[:0]
 	take := func(list []*budgetEntry) {
 		for _, e := range list {
 			if (e.plain || r.selects(e.budget.Selector, p.Labels)) && !slices.Contains(e.budget.Disrupted, p.Name) {
@@ -148,10 +171,13 @@ func (x *budgetIndex) over(r Release, p *Pod) []*budgetEntry {
 		}
 	}
 	take(n.others)
-	for k, v := range p.Labels {
-		take(n.byLabel[label{k, v}])
+	for _, k := range n.keys {
+		if value, ok := p.Labels[k.key]; ok {
+			take(k.byValue[value])
+		}
 	}
 	slices.SortFunc(found, compareOrder)
+	x.found = found
 	return found
 }
 
@@ -189,8 +215,7 @@ func (x *coverSets) enter(over []*budgetEntry, home int32) int32 {
 	if len(over) == 0 {
 		return noCover
 	}
-	key := coverKey(over)
-	set, known := x.byKey[key]
+	set, known := x.byKey[coverKey(over)] // a key that is not kept is not allocated
 	if !known {
 		if n := len(x.unused); n > 0 {
 			set, x.unused = x.unused[n-1], x.unused[:n-1]
@@ -198,8 +223,8 @@ func (x *coverSets) enter(over []*budgetEntry, home int32) int32 {
 			set = int32(len(x.sets))
 			x.sets = append(x.sets, coverSet{})
 		}
-		x.sets[set] = coverSet{over: over}
-		x.byKey[key] = set
+		x.sets[set] = coverSet{over: slices.Clone(over)}
+		x.byKey[coverKey(over)] = set
 	}
 	return x.join(set, home)
 }

@@ -173,9 +173,13 @@ func (c *Cluster) cloneBudgets(from *Cluster) {
 		return list
 	}
 	for namespace, n := range from.budgets.byNamespace {
-		m := &namespaceBudgets{make(map[label][]*budgetEntry, len(n.byLabel)), of(n.others)}
-		for l, entries := range n.byLabel {
-			m.byLabel[l] = of(entries)
+		m := &namespaceBudgets{others: of(n.others)}
+		for _, k := range n.keys {
+			byValue := make(map[string][]*budgetEntry, len(k.byValue))
+			for value, entries := range k.byValue {
+				byValue[value] = of(entries)
+			}
+			m.keys = append(m.keys, keyedBudgets{k.key, byValue})
 		}
 		c.budgets.byNamespace[namespace] = m
 	}
