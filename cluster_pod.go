@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,47 +13,62 @@ import (
 // nominated if it has a nominated node. It is an error if the name is taken or
 // the node it is bound to unknown.
 func (c *Cluster) AddPod(p *Pod) error {
-	c.fetch(p)
-	if err := validatePod(p); err != nil {
-		return err
+	if p == nil || p.Name == "" {
+		return validatePod(p)
 	}
 	c.ready()
-	key := c.pods.names.Key(p.Namespace, p.Name)
-	if c.pods.findKey(key, p.Namespace, p.Name) >= 0 {
-		return fmt.Errorf("preemption: pod %s: there already is a pod of that name", p)
-	}
-	return c.place(key, p, p.NominatedNode, last)
-}
+	c.fetch(p)
 
-// fetch has memory send what is read first of a pod that comes, and the engine's row of its
-// node. It lies in several places: those that can be are asked for at the same time.
-func (c *Cluster) fetch(p *Pod) {
-	if p == nil {
-		return
-	}
-	c.fetched = len(p.Requests) + len(p.Labels) + len(p.Group) + len(p.HostPorts) + len(p.NominatedNode)
-	for _, s := range [...]string{p.Namespace, p.Name, p.NodeName} {
-		if s != "" {
-			c.fetched += int(s[0])
+	// Names are looked up while the requests are on their way.
+	key := c.pods.names.Key(p.Namespace, p.Name)
+	taken := c.pods.findKey(key, p.Namespace, p.Name) >= 0
+	a := c.arrivalOf(p, p.NominatedNode)
+	if a.requests == nil { // those that the engine knows are valid
+		if err := validatePod(p); err != nil {
+			return err
 		}
 	}
-	c.fetched += int(p.Requests[CPU])
-	if home := c.byName[p.NodeName]; home != nil {
-		c.engine.table.Fetch(home.index)
+	if taken {
+		return fmt.Errorf("preemption: pod %s: there already is a pod of that name", p)
 	}
+	return c.place(key, a)
+}
+
+// An arrival is a pod that comes, with what has to be looked up for it. It holds until the
+// cluster changes.
+type arrival struct {
+	pod       *Pod
+	nominated string    // "" for a bound pod
+	home      *nodeSlot // that it is bound or nominated to, nil if there is none
+	requests  []int64   // as engine.known has them
+}
+
+func (c *Cluster) arrivalOf(p *Pod, nominated string) arrival {
+	return arrival{p, nominatedTo(p, nominated), c.byName[cmp.Or(p.NodeName, nominated)], c.engine.known(p)}
+}
+
+// fetch has memory send what is read first of a pod that comes. It lies in several places,
+// which are asked for at the same time.
+func (c *Cluster) fetch(p *Pod) {
+	sum := len(p.Requests) + len(p.Labels) + len(p.Group) + len(p.HostPorts) + len(p.NominatedNode)
+	for _, s := range [...]string{p.Namespace, p.Name, p.NodeName} {
+		if s != "" {
+			sum += int(s[0])
+		}
+	}
+	c.fetched = sum
 }
 
 // fetchHome does so for what a pod that goes is looked for in: the pods on its node, and the
 // engine's row, whose number is known without a look at the node.
 func (c *Cluster) fetchHome(s *nodeSlot, row int32) {
 	const perLine = 8 // pointers that memory sends at once
-	c.fetched = len(s.pods)
-	c.engine.table.Fetch(int(row))
-	for i := 0; i < len(s.pods); i += perLine {
-		if s.pods[i] == nil {
+	for i, pods := 0, s.pods; i < len(pods); i += perLine {
+		if pods[i] == nil {
 			c.fetched++
 		}
 	}
+	c.engine.table.Fetch(int(row))
 }
 
 // UpdatePod replaces the pod of the same namespace and name. A pod that stays on
@@ -103,7 +119,7 @@ func (c *Cluster) Nominate(p *Pod, node string) error {
 		return fmt.Errorf("preemption: pod %s: it is bound to a node and cannot be nominated to one", p)
 	}
 	if id < 0 {
-		return c.place(key, p, node, last)
+		return c.place(key, c.arrivalOf(p, node))
 	}
 	return c.replace(id, p, node)
 }
@@ -125,9 +141,9 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 	}
 	c.fetch(p)
 	was := c.moveOut(id)
-	if err := c.moveIn(id, p, nominated, place); err != nil {
+	if err := c.moveIn(id, c.arrivalOf(p, nominated), place); err != nil {
 		// What was there fitted before and fits again.
-		if again := c.moveIn(id, old, oldNominated, was); again != nil {
+		if again := c.moveIn(id, c.arrivalOf(old, oldNominated), was); again != nil {
 			panic("preemption: cannot restore pod " + old.String() + ": " + again.Error())
 		}
 		return err
@@ -171,11 +187,11 @@ func (c *Cluster) residents(p *Pod, nominated string) *[]*Pod {
 	return &list
 }
 
-// place adds a pod that the cluster does not hold, at that place of its list. The key is
+// place adds a pod that the cluster does not hold, at the end of its list. The key is
 // that of its names.
-func (c *Cluster) place(key index.Key, p *Pod, nominated string, place int) error {
-	id := c.pods.add(key, podEntry{pod: p})
-	err := c.moveIn(id, p, nominated, place)
+func (c *Cluster) place(key index.Key, a arrival) error {
+	id := c.pods.add(key, podEntry{pod: a.pod})
+	err := c.moveIn(id, a, last)
 	if err != nil {
 		c.pods.remove(key, id)
 	}
@@ -184,37 +200,30 @@ func (c *Cluster) place(key index.Key, p *Pod, nominated string, place int) erro
 
 // moveIn gives a pod its place on its node, or among those nominated to one. An entry
 // is for the pod already, and stands for nothing yet.
-func (c *Cluster) moveIn(id int32, p *Pod, nominated string, place int) error {
+func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 	// What speaks against it.
-	bound := c.byName[p.NodeName]
-	if p.NodeName != "" && bound == nil {
-		return unknownNode(p)
-	}
-	nominated = nominatedTo(p, nominated)
-	home := bound
-	if home == nil {
-		home = c.byName[nominated]
-	}
-	var requests []int64 // read once: a plain pod that comes asks nothing else of the engine
+	p, home, nominated := a.pod, a.home, a.nominated
 	if home != nil {
-		requests = c.engine.known(p)
-		if err := c.commit(home, p, requests); err != nil {
+		if err := c.commit(home, p, a.requests); err != nil {
 			return err
 		}
+	} else if p.NodeName != "" {
+		return unknownNode(p)
 	}
 
 	// It comes, and the engine is told.
 	*c.pods.at(id) = podEntry{pod: p, home: none, cover: noCover}
 	switch {
-	case bound != nil:
-		c.pods.at(id).home = bound.number
-		bound.pods = insert(bound.pods, place, p)
+	case p.NodeName != "":
+		c.pods.at(id).home = home.number
+		home.pods = insert(home.pods, place, p)
+		c.engine.table.Fetch(home.index)
 		if len(p.HostPorts) > 0 {
-			bound.ports++
+			home.ports++
 		}
 		c.cover(id)
 		if !c.join(id) {
-			c.engine.add(id, requests)
+			c.engine.add(id, a.requests)
 		}
 	case nominated != "":
 		c.nominations[id] = nominated
@@ -231,6 +240,7 @@ func (c *Cluster) moveOut(id int32) (place int) {
 	p := e.pod
 	if s := c.home(e); s != nil {
 		c.fetchHome(s, c.rows[e.home])
+		c.covers.leave(e.cover, e.home)
 		if requests, all := c.takeOut(id); all {
 			for _, amount := range requests {
 				s.committed = s.committed.less(amount)
@@ -238,7 +248,6 @@ func (c *Cluster) moveOut(id int32) (place int) {
 		} else {
 			s.committed = s.committed.minus(p.Requests)
 		}
-		c.covers.leave(e.cover, e.home)
 		if s.ports > 0 && len(p.HostPorts) > 0 { // mostly settled without the pod
 			s.ports--
 		}

@@ -148,13 +148,13 @@ func (e *engine) requests(p *Pod) []int64 {
 	return v
 }
 
-// read is requests, and reports whether that is all that the pod requests. A few look-ups
-// are faster than going through a map.
+// read is requests, and reports whether that is all that the pod requests, and none of it
+// negative. A few look-ups are faster than going through a map.
 func (e *engine) read(p *Pod) (v []int64, all bool) {
 	v, known := e.buffer[:0], 0
 	for _, name := range e.names[1:] {
 		amount, ok := p.Requests[name]
-		if ok {
+		if ok && amount >= 0 {
 			known++
 		}
 		v = append(v, amount)
@@ -162,7 +162,7 @@ func (e *engine) read(p *Pod) (v []int64, all bool) {
 	return v, known == len(p.Requests)
 }
 
-// known is requests if that is all that the pod requests, as it nearly always is, else nil.
+// known is requests if read reports true, as it nearly always does, else nil.
 func (e *engine) known(p *Pod) []int64 {
 	if v, all := e.read(p); all {
 		return v

@@ -29,7 +29,12 @@ type staleRows struct {
 }
 
 // add notes that of a row this much is stale, beside what is already.
-func (s *staleRows) add(node int, what part) { s.parts[node] = s.parts[node].and(what) }
+func (s *staleRows) add(node int, what part) {
+	s.parts[node] = s.parts[node].and(what)
+	if !s.waiting.Load() { // an atomic write waits for all writes before it, a read for none
+		s.waiting.Store(true)
+	}
+}
 
 // clone copies it: rows that wait for long wait in the copy too. None other does.
 func (s *staleRows) clone() *staleRows {
@@ -121,7 +126,6 @@ func (t *Table) mark(node int, what part) {
 		r.waits = true
 		t.stale.nodes = append(t.stale.nodes, int32(node))
 	}
-	t.stale.waiting.Store(true)
 }
 
 // markLater is mark for what can wait.
@@ -133,7 +137,6 @@ func (t *Table) markLater(node int, what part) {
 		r.waitsLong = true
 		t.stale.later = append(t.stale.later, int32(node))
 	}
-	t.stale.waiting.Store(true)
 }
 
 // settle computes what is stale, and some of what can wait. Every query begins with

@@ -111,11 +111,3 @@ func (r *row) below(priority int32) int {
 	}
 	return lo
 }
-
-// of returns where the residents of a priority begin, and where those below it do.
-func (r *row) of(priority int32) (from, to int) {
-	to = r.below(priority)
-	for from = to; from > 0 && r.priorities[from-1] == priority; from-- {
-	}
-	return from, to
-}

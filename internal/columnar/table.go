@@ -70,7 +70,8 @@ type Unit struct {
 }
 
 // New returns an empty table of so many dimensions, seats included. Residents of
-// a node are ordered by compare.
+// a node are ordered by compare, to which a higher priority is the more important, and of two
+// pods of one priority the one that started earlier.
 func New(dims int, chargeAll bool, compare func(node int, a, b Resident) int) *Table {
 	return &Table{dims: dims, importance: compare, stale: &staleRows{}, outcomes: &[2]outcomes{}, patience: patience, free: newPlane(dims, 0), held: newHoldings(dims, 0), spentTops: newTops(dims, 0),
 		spentSum: newPlane(dims, 0), chargeAll: chargeAll, mostLevels: maxLevels, counted: mostCounted}
@@ -258,13 +259,31 @@ func (t *Table) reorder(node, at int) (moved bool) {
 
 // insert puts a resident into a row.
 func (t *Table) insert(node int, x Resident, requests []int64) {
-	// Among those of its priority, which are found without a look at the others.
-	r := &t.rows[node]
-	from, to := r.of(x.Priority)
-	at := from + sort.Search(to-from, func(i int) bool { return t.against(node, from+i, &x) < 0 })
+	r, at := &t.rows[node], t.placeOf(node, &x)
 	requests = r.fit(requests)
 	r.insert(at, &x)
 	r.requests.insert(at, requests)
+}
+
+// placeOf returns the index of the first resident of a node that is less important than x.
+func (t *Table) placeOf(node int, x *Resident) int {
+	// Priority and start mostly settle it, and a short row is sooner gone through than
+	// halved: the processor guesses wrong once, not at every other step.
+	r := &t.rows[node]
+	at := len(r.priorities)
+	for at > 0 && r.priorities[at-1] < x.Priority {
+		at--
+	}
+	for ; at > 0 && r.priorities[at-1] == x.Priority; at-- {
+		e := &r.residents[at-1]
+		if e.ref < 0 || x.Ref < 0 || e.start == x.Start {
+			return sort.Search(at, func(i int) bool { return t.against(node, i, x) < 0 })
+		}
+		if e.start < x.Start {
+			break
+		}
+	}
+	return at
 }
 
 // against compares the importance of resident i of a node with that of another one.
