@@ -64,8 +64,8 @@ func (o *ownFilters) check(err error) (failed bool) {
 
 // fits is the fit test as far as the caller's filters go.
 func (o *ownFilters) fits() bool {
-	status, err := o.test.fits()
-	return !o.check(err) && status.Fits()
+	passes, err := o.test.passes()
+	return !o.check(err) && passes
 }
 
 // firstOf returns the dry run of the first n filters alone.
@@ -223,7 +223,7 @@ func (f *fastSearch) refuses(s *nodeSlot) bool {
 // cost the least.
 func (f *fastSearch) ruledOut(s *nodeSlot) bool {
 	for i := range f.sorted.rules {
-		if rule := &f.sorted.rules[i]; rule.kept == nil && !rule.answer(f.preemptor, s.node).Fits() {
+		if rule := &f.sorted.rules[i]; rule.kept == nil && rule.answer(f.preemptor, s.node).Code != Fits {
 			return true
 		}
 	}

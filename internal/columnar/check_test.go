@@ -65,9 +65,13 @@ func TestCheckSeesWhatIsWrong(t *testing.T) {
 			r := &tab.rows[node]
 			r.priorities = r.priorities[1:]
 		},
-		"held in dimension 0":  func(tab *Table) { tab.held.sums[Seat][node]++ },
-		"held in dimension 1":  func(tab *Table) { tab.held.sums[1][node]++ },
-		"lowest priority held": func(tab *Table) { tab.held.weakest[node]++ },
+		"the youngest|one less":  func(tab *Table) { tab.youngest.list = tab.youngest.list[1:] },
+		"the youngest|available": func(tab *Table) { tab.youngest.list[0].available++ },
+		"the youngest|the rest":  func(tab *Table) { tab.youngest.rest = oldest },
+		"some of the youngest":   func(tab *Table) { tab.rows[tab.youngest.list[0].node].young = false },
+		"held in dimension 0":    func(tab *Table) { tab.held.sums[Seat][node]++ },
+		"held in dimension 1":    func(tab *Table) { tab.held.sums[1][node]++ },
+		"lowest priority held":   func(tab *Table) { tab.held.weakest[node]++ },
 	}
 	for name, planes := range map[string]func(tab *Table) *plane{
 		"free":              func(tab *Table) *plane { return &tab.free },

@@ -14,6 +14,7 @@ func (t *Table) Clone(compare func(node int, a, b Resident) int) *Table {
 		k.levels[i] = t.levels[i].clone()
 	}
 	k.cloneRows(t.rows)
+	k.youngest.list = slices.Clone(t.youngest.list)
 	k.units, k.budgets, k.covers = slices.Clone(t.units), slices.Clone(t.budgets), slices.Clone(t.covers)
 	k.gathered, k.removed = gathering{}, nil // scratch memory is not shared
 	return &k

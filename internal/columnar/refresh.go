@@ -174,6 +174,7 @@ func (t *Table) settleUpTo(later int) {
 		t.rows[node].waitsLong = false
 	}
 	s.later = s.later[:n]
+	t.refillYoungest()
 	s.waiting.Store(false)
 }
 
@@ -230,6 +231,7 @@ func (t *Table) refresh(node int, stale part) {
 	if stale.spent {
 		t.setSpent(node, g)
 	}
+	t.enterYoungest(node)
 }
 
 // refreshBlock computes what follows from the rows of a block, in levels that are laid

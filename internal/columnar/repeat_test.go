@@ -68,7 +68,7 @@ func TestRepeatedQueriesAnswerAsFresh(t *testing.T) {
 			}
 			var scratch Scratch
 			node, score := tab.Search(&q, &kept)
-			if kept.Stats.Blocks == 0 && node >= 0 {
+			if !searched(&kept) && node >= 0 {
 				recalled++
 			}
 			alone := q
@@ -140,6 +140,9 @@ func TestRepeatedQueriesAnswerAsFresh(t *testing.T) {
 	}
 }
 
+// searched reports whether the last query looked beyond what it remembered.
+func searched(s *Scratch) bool { return s.Stats.Blocks+s.Stats.Nodes > 0 }
+
 // The second of two alike queries in a row begins to remember, and from the third on
 // there is mostly nothing to search. One that is not remembered begins that anew.
 func TestWhichQueriesAreRecalled(t *testing.T) {
@@ -151,14 +154,14 @@ func TestWhichQueriesAreRecalled(t *testing.T) {
 		}
 	}
 	var s Scratch
-	var searched []bool
+	var got []bool
 	for _, kind := range []int64{1, 1, 1, 1, 2, 2, 2, 0, 2, 2, 2, 2} {
 		q := &Query{Priority: 5, Demands: []Demand{{1, 4}, {Seat, 1}}, Kind: kind}
 		tab.Search(q, &s)
-		searched = append(searched, s.Stats.Blocks > 0)
+		got = append(got, searched(&s))
 	}
-	if want := []bool{true, true, false, false, true, true, false, true, true, true, false, false}; !slices.Equal(searched, want) {
-		t.Errorf("searched: %t, want %t", searched, want)
+	if want := []bool{true, true, false, false, true, true, false, true, true, true, false, false}; !slices.Equal(got, want) {
+		t.Errorf("searched: %t, want %t", got, want)
 	}
 }
 
@@ -178,7 +181,7 @@ func TestOneSearchServesMany(t *testing.T) {
 	searches, nodesSeen := 0, 0
 	for i := range int32(decisions) {
 		node, _ := tab.Search(&Query{Priority: 5, Demands: []Demand{{1, 60}, {Seat, 1}}, Kind: 1}, &s)
-		if s.Stats.Blocks > 0 {
+		if searched(&s) {
 			searches++
 		}
 		nodesSeen += s.Stats.Nodes

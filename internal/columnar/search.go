@@ -73,10 +73,13 @@ func (x *search) searchAll() {
 		return
 	}
 
-	// Nodes that no bound holds for, then those that need no violation, by level: most
-	// searches end with the first.
+	// Nodes that no bound holds for, then those that need no violation: with one of the
+	// youngest for a victim, and by level. Most searches end with the first level.
 	if x.odd > 0 {
 		x.searchOdd()
+	}
+	if x.searchYoungest() {
+		return
 	}
 	x.searchLevels(0)
 	if x.Table.spent == 0 || x.Policy.Respect || x.bestScore.Violations == 0 {

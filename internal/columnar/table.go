@@ -25,6 +25,7 @@ type Table struct {
 	free       plane      // with no resident evicted
 	held       holdings
 	levels     []level
+	youngest   youngest
 	// mostLevels is how many levels there may be, counted how many victims each tells apart.
 	mostLevels, counted int
 	// Of the residents that surely violate a budget, of all priorities: the largest
@@ -113,6 +114,7 @@ func (t *Table) RemoveNode(node int) {
 	t.stale.parts = slices.Delete(t.stale.parts, node, node+1)
 	t.free.remove(node)
 	t.held.remove(node)
+	t.youngest.remove(node)
 	t.spentTops.remove(node)
 	t.spentSum.remove(node)
 	for i := range t.levels {
