@@ -1,7 +1,6 @@
 package columnar
 
 import (
-	"cmp"
 	"slices"
 
 	"example.com/preemption/internal/score"
@@ -37,6 +36,7 @@ type memory struct {
 	limitNode  int
 	changed    []int32 // rows to evaluate again
 	looksAhead bool    // a search compares with more than the best
+	better     int     // nodes found since that are better than what it compares with
 	idle       bool    // there was an idle node, which the next query has to come upon too
 }
 
@@ -99,8 +99,7 @@ func (x *search) recall() bool {
 
 	// If not, the search looks for more than this decision takes: for all that is
 	// better than what comes some places behind.
-	x.bestNode, x.bestScore = m.ahead()
-	m.looksAhead = true
+	x.lookAhead()
 	return false
 }
 
@@ -115,19 +114,22 @@ func (m *memory) winnow() {
 }
 
 // lookahead is how many decisions one search is to serve, more or less.
-const lookahead = 64
+const lookahead = 128
 
-// ahead returns the node so many places behind the best known.
-func (m *memory) ahead() (int, score.Score) {
-	var first []nodeScore
-	for len(m.best) > 0 && len(first) < lookahead {
+// lookAhead has the search compare with the node so many places behind the best known, or with
+// the last.
+func (x *search) lookAhead() {
+	m := &x.memory
+	first := make([]nodeScore, 0, lookahead)
+	for ; len(m.best) > 0 && len(first) < x.lookahead; m.winnow() {
 		first = append(first, m.best.pop())
 	}
 	for _, e := range first {
 		m.best.push(e)
 	}
 	last := first[len(first)-1]
-	return int(last.node), last.score
+	x.bestNode, x.bestScore = int(last.node), last.score
+	m.looksAhead, m.better = true, 0
 }
 
 // holds reports whether an entry of the heap is what is known.
@@ -162,9 +164,14 @@ func (x *search) remember(node int) {
 	// What looks ahead records without taking: the best is chosen at the end.
 	m.state[node], m.score[node] = known, found
 	m.best.push(nodeScore{found, int32(node)})
-	if !m.looksAhead && !x.worse(&found, node) {
+	if x.worse(&found, node) {
+		return
+	}
+	if !m.looksAhead {
 		x.bestNode, x.bestScore = node, found
 		x.best, x.evicted = x.evicted, x.best
+	} else if m.better++; m.better == x.lookahead {
+		x.lookAhead() // what was known at first may be worse than nearly all nodes
 	}
 }
 
@@ -207,7 +214,7 @@ func (x *search) choose() {
 func (m *memory) forget(nodes int) {
 	m.state = slices.Grow(m.state[:0], nodes)[:nodes]
 	m.score = slices.Grow(m.score[:0], nodes)[:nodes]
-	m.best = slices.Grow(m.best[:0], nodes/2)
+	m.best = m.best[:0]
 	m.settled = slices.Grow(m.settled[:0], blocksOf(nodes))[:blocksOf(nodes)]
 	clear(m.state)
 	clear(m.settled)
@@ -221,7 +228,8 @@ type nodeScore struct {
 
 // before reports whether a is better: by score, and of equals by node.
 func (a *nodeScore) before(b *nodeScore) bool {
-	return cmp.Or(a.score.Compare(&b.score), cmp.Compare(a.node, b.node)) < 0
+	c := a.score.Compare(&b.score)
+	return c < 0 || c == 0 && a.node < b.node
 }
 
 // bestFirst is a binary heap, the best at index zero.

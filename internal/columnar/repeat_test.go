@@ -18,7 +18,8 @@ func TestRepeatedQueriesAnswerAsFresh(t *testing.T) {
 	for seed := range uint64(400) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		tab := New(3, r.IntN(2) == 0, byPriority)
-		tab.patience *= int(seed % 2) // every other table has searches ask for outcomes
+		tab.patience *= int(seed % 2)                  // every other table has searches ask for outcomes
+		tab.lookahead = []int{lookahead, 2, 9}[seed%3] // with little, searches narrow all the time
 		for b := range int32(3) {
 			tab.SetBudget(b, int64(r.IntN(4)))
 		}
@@ -38,6 +39,9 @@ func TestRepeatedQueriesAnswerAsFresh(t *testing.T) {
 			x := Resident{Priority: int32(pod.IntN(priorities)), Ref: next, Cover: -1, Seats: 1, Start: int64(r.IntN(50))}
 			if covered {
 				x.Cover = int32(max(r.IntN(8)-5, -1))
+			}
+			if covered && seed%5 == 0 { // all, so that searches come to violations
+				x.Cover = max(x.Cover, 0)
 			}
 			tab.Add(node, x, []int64{int64(pod.IntN(10)), int64(pod.IntN(10))})
 			at[next] = node
@@ -195,6 +199,30 @@ func TestOneSearchServesMany(t *testing.T) {
 		t.Errorf("%d searches for %d decisions, want one for some hundreds", searches, decisions)
 	}
 	exampletest.Golden(t, "effort-repeated.txt", fmt.Sprintf("%d decisions, %d searches, %d nodes\n", decisions, searches, nodesSeen))
+}
+
+// Once the first of a job is nominated, the only node that is known is worse than all others.
+// The search that looks ahead from there must not go through them all.
+func TestLookingAheadNarrows(t *testing.T) {
+	const nodes = 100 * blockSize
+	r := rand.New(rand.NewPCG(1, 12))
+	tab := New(2, false, byPriority)
+	tab.Load(nodes, 2*nodes, func(n int) ([]int64, []Resident, []int64) {
+		return []int64{9, 2}, []Resident{
+			{Priority: 1, Ref: int32(2 * n), Cover: -1, Seats: 1},
+			{Ref: int32(2*n + 1), Cover: -1, Seats: 1, Start: r.Int64N(nodes)},
+		}, []int64{1, 1}
+	})
+	var s Scratch
+	for i := range int32(4 * lookahead) {
+		q := Query{Priority: 5, Demands: []Demand{{1, 1}, {Seat, 1}}}
+		want, _ := tab.Search(&q, &Scratch{})
+		q.Kind = 1
+		if got, _ := tab.Search(&q, &s); got != want || s.Stats.Nodes > nodes/4 {
+			t.Fatalf("decision %d: node %d after %d of %d, want node %d after few", i, got, s.Stats.Nodes, nodes, want)
+		}
+		tab.Hold(want, Held{Priority: 5, Ref: 2*nodes + i}, []int64{1})
+	}
 }
 
 // What is popped comes best first, of equals the first node, whatever was pushed when.

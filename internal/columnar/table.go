@@ -40,6 +40,7 @@ type Table struct {
 	journal   journal
 	outcomes  *[2]outcomes // of residents that need not violate, and of others
 	patience  int          // of searches, with rows that have no outcome
+	lookahead int          // of searches that remember
 
 	units   []Unit    // by index
 	budgets []int64   // what each budget has left
@@ -74,7 +75,8 @@ type Unit struct {
 // a node are ordered by compare, to which a higher priority is the more important, and of two
 // pods of one priority the one that started earlier.
 func New(dims int, chargeAll bool, compare func(node int, a, b Resident) int) *Table {
-	return &Table{dims: dims, importance: compare, stale: &staleRows{}, outcomes: &[2]outcomes{}, patience: patience, free: newPlane(dims, 0), held: newHoldings(dims, 0), spentTops: newTops(dims, 0),
+	return &Table{dims: dims, importance: compare, stale: &staleRows{}, outcomes: &[2]outcomes{}, patience: patience, lookahead: lookahead,
+		free: newPlane(dims, 0), held: newHoldings(dims, 0), spentTops: newTops(dims, 0),
 		spentSum: newPlane(dims, 0), chargeAll: chargeAll, mostLevels: maxLevels, counted: mostCounted}
 }
 

@@ -78,9 +78,13 @@ func (x *search) searchWithin(k, pods int) {
 		if b := int(blocks[0]); latest == never || peaks[b] >= x.toWin(latest, b*blockSize) {
 			best := x.bestNode
 			x.searchFound(b, k, pods, &starts.cells[b], latest)
-			if x.bestNode != best {
-				latest = x.startToBeat(k, pods)
+			if x.bestNode == best {
+				continue
 			}
+			if x.againstBest(k, 0, int64(pods)) > 0 {
+				return // what looks ahead may come to compare with a node of an earlier round
+			}
+			latest = x.startToBeat(k, pods)
 		}
 	}
 }
