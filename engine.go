@@ -300,7 +300,7 @@ func (e *engine) load(l *loading, shares map[*groupUnit][]int64) {
 				row = append(row, x)
 			}
 		}
-		e.sortRow(node, row)
+		e.table.Sort(node, row)
 		for i := range row {
 			amounts = append(amounts, e.loaded(l, row[i].Ref, s, columns, shares)...)
 		}
@@ -324,21 +324,6 @@ func (e *engine) loaded(l *loading, ref int32, s *nodeSlot, columns [][]int64, s
 		}
 	}
 	return v
-}
-
-// sortRow sorts the residents of a node, most important first. Mostly priority and
-// start settle it.
-func (e *engine) sortRow(node int, row []columnar.Resident) {
-	compare := e.comparison()
-	slices.SortFunc(row, func(a, b columnar.Resident) int {
-		if a.Priority != b.Priority {
-			return cmp.Compare(b.Priority, a.Priority)
-		}
-		if a.Ref >= 0 && b.Ref >= 0 && a.Start != b.Start {
-			return cmp.Compare(a.Start, b.Start)
-		}
-		return compare(node, b, a)
-	})
 }
 
 // plainResident is what a pod that goes by itself is on its node.

@@ -199,8 +199,10 @@ func (t *Table) Relay() {
 	counts := make(map[int32]int)
 	t.counted = fewCounted
 	for i := range t.rows {
-		for _, p := range t.rows[i].priorities {
-			counts[p]++
+		for r, at := &t.rows[i], 0; at < len(r.priorities); {
+			below := r.below(r.priorities[at])
+			counts[r.priorities[at]] += below - at
+			at = below
 		}
 		t.counted = min(max(t.counted, len(t.rows[i].priorities)), mostCounted)
 	}

@@ -205,7 +205,7 @@ func (t *Table) refresh(node int, stale part) {
 	last := none // the last level with prospects of its own
 	for k := range t.levels {
 		l := &t.levels[k]
-		t.gather(g, node, l.high)
+		t.gather(g, node, l)
 		if stale.clean.has(k) {
 			l.setClean(node, g)
 		}
@@ -252,7 +252,7 @@ func (t *Table) refreshBlock(block int, gathered *[blockSize]gathering) {
 			l.prospects.copyBlock(&t.levels[last].prospects, block)
 		}
 		for i := range rows {
-			if t.gather(&rows[i], first+i, l.high) {
+			if t.gather(&rows[i], first+i, l) {
 				l.setClean(first+i, &rows[i])
 			}
 			if l.prospects.most > 0 && rows[i].gained {
@@ -288,12 +288,12 @@ func (t *Table) beginRow(g *gathering, node int) {
 	}
 }
 
-// gather goes on through a row, up to a priority, and counts what it passes. It reports
+// gather goes on through a row, to the end of a level, and counts what it passes. It reports
 // whether there was any.
-func (t *Table) gather(g *gathering, node int, high int32) (some bool) {
+func (t *Table) gather(g *gathering, node int, l *level) (some bool) {
 	r := &t.rows[node]
 	g.beginLevel()
-	for ; g.left > 0 && r.priorities[g.left-1] <= high; g.left-- {
+	for ; g.left > 0 && r.priorities[g.left-1] <= l.high; g.left-- {
 		x := &r.residents[g.left-1]
 		g.requests = r.requests.of(g.left-1, g.requests[:0])
 		t.count(r, x, g.left-1)
@@ -306,7 +306,7 @@ func (t *Table) gather(g *gathering, node int, high int32) (some bool) {
 		g.gain(x.seats(), g.requests)
 		if g.ordered {
 			g.rank(g.requests)
-			g.start(x.start, g.requests)
+			g.start(x.start, g.requests, len(l.latest.dims))
 		}
 	}
 	return some
@@ -375,13 +375,13 @@ func (g *gathering) beginLevel() {
 }
 
 // start puts a resident that may go without a violation in its place among those of its
-// level that started the latest. Mostly they come in that order.
-func (g *gathering) start(start int64, requests []int64) {
+// level that started the latest, of which so many are kept. Mostly they come in that order.
+func (g *gathering) start(start int64, requests []int64, kept int) {
 	i := len(g.starts)
 	for i > 0 && g.starts[i-1] < start {
 		i--
 	}
-	if i == lowestStarts {
+	if i >= kept {
 		return
 	}
 	g.starts = putAt(g.starts, i, start)

@@ -3,7 +3,6 @@ package columnar
 import (
 	"iter"
 	"slices"
-	"sort"
 
 	"example.com/preemption/internal/score"
 )
@@ -267,32 +266,6 @@ func (t *Table) insert(node int, x Resident, requests []int64) {
 	requests = r.fit(requests)
 	r.insert(at, &x)
 	r.requests.insert(at, requests)
-}
-
-// placeOf returns the index of the first resident of a node that is less important than x.
-func (t *Table) placeOf(node int, x *Resident) int {
-	// Priority and start mostly settle it, and a short row is sooner gone through than
-	// halved: the processor guesses wrong once, not at every other step.
-	r := &t.rows[node]
-	at := len(r.priorities)
-	for at > 0 && r.priorities[at-1] < x.Priority {
-		at--
-	}
-	for ; at > 0 && r.priorities[at-1] == x.Priority; at-- {
-		e := &r.residents[at-1]
-		if e.ref < 0 || x.Ref < 0 || e.start == x.Start {
-			return sort.Search(at, func(i int) bool { return t.against(node, i, x) < 0 })
-		}
-		if e.start < x.Start {
-			break
-		}
-	}
-	return at
-}
-
-// against compares the importance of resident i of a node with that of another one.
-func (t *Table) against(node, i int, x *Resident) int {
-	return t.importance(node, t.rows[node].resident(i), *x)
 }
 
 // take accounts in the free plane for a resident that comes (-1) or goes (+1).
