@@ -91,6 +91,7 @@ type gangSearch struct {
 	ports   []HostPort        // of one member
 	nodes   []gangNode        // those that members can be placed on
 	shut    bool              // others are left out to spare a budget
+	odd     bool              // a unit may rank above the priorities of its pods
 	avail   []int64           // by demand; capacity's
 	buffer  evictable
 	solver  cover.Solver
@@ -132,6 +133,7 @@ func newGangSearch(q *gangQuery) *gangSearch {
 	if f.ports {
 		s.ports = wantedPorts(model)
 	}
+	s.odd = slices.ContainsFunc(s.table.Units(), func(u columnar.Unit) bool { return u.Odd })
 
 	// The nodes that take a member once enough pods are gone. What nominated pods hold
 	// is not free; the nominations of members hold nothing.
@@ -204,6 +206,20 @@ func (s *gangSearch) top(x *columnar.Resident) int64 {
 	return int64(x.Priority)
 }
 
+// firstUpTo returns from which resident of a node on some may have no priority above top, or a
+// port that the members want.
+func (s *gangSearch) firstUpTo(n *gangNode, top int64) int {
+	if s.odd || len(s.ports) > 0 {
+		return n.first
+	}
+	priorities := s.table.Priorities(n.index)
+	first := len(priorities)
+	for first > n.first && int64(priorities[first-1]) <= top {
+		first--
+	}
+	return first
+}
+
 // goes reports whether a resident may be evicted without violating a budget.
 func (s *gangSearch) goes(n *gangNode, x *columnar.Resident) bool {
 	return !s.table.Spent(x) && (s.Eligible == nil || s.mayEvict(s.victim(n, x)))
@@ -227,7 +243,7 @@ func (s *gangSearch) capacity(n *gangNode, top int64) int {
 	// the pods' ports are of interest, if the members want any.
 	copy(s.avail, n.free)
 	if top > math.MinInt64 || len(s.ports) > 0 {
-		for i, x := range s.table.Residents(n.index, n.first) {
+		for i, x := range s.table.Residents(n.index, s.firstUpTo(n, top)) {
 			if s.top(&x) <= top && s.goes(n, &x) {
 				for j, d := range s.demands {
 					s.avail[j] += s.table.Request(n.index, i, d.Dim)

@@ -176,7 +176,7 @@ func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 	g, dims := &s.buffer, len(s.demands)
 	*g = evictable{items: g.items[:0], refs: g.refs[:0], sizes: g.sizes[:0], forced: g.forced[:0], slab: g.slab[:0],
 		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...), lack: g.lack, cost: cover.Nothing}
-	for i, x := range s.table.Residents(n.index, n.first) {
+	for i, x := range s.table.Residents(n.index, s.firstUpTo(n, top)) {
 		if s.top(&x) > top || !s.goes(n, &x) {
 			// It stays: above the top, or a budget or Eligible forbids it. If it has one of
 			// the members' ports none of them fits.
