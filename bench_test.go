@@ -223,6 +223,25 @@ func BenchmarkUpdate(b *testing.B) {
 		}
 		half(b)
 	})
+	// Above, the pod that comes is the one that went, so that it and its node are in the caches.
+	b.Run("pod-remove-add-another", func(b *testing.B) {
+		away := make([]*Pod, 10_000)
+		for i := range away {
+			away[i] = pick()
+			must(b, c.RemovePod(away[i].Namespace, away[i].Name))
+		}
+		b.ReportAllocs()
+		for i := 0; b.Loop(); i = (i + 1) % len(away) {
+			p := pick()
+			must(b, c.RemovePod(p.Namespace, p.Name))
+			must(b, c.AddPod(away[i]))
+			away[i] = p
+		}
+		half(b)
+		for _, p := range away {
+			must(b, c.AddPod(p))
+		}
+	})
 	b.Run("pod-update", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {

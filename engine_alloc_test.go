@@ -42,6 +42,22 @@ func TestEngineAllocatesTheResultAlone(t *testing.T) {
 	}
 }
 
+// A pod that goes and comes allocates nothing, under budgets too.
+func TestPodEventsAllocateNothing(t *testing.T) {
+	c := workload{nodes: 100, pods: 50, budgets: 50, covered: 0.5}.cluster(benchSeed)
+	pods := c.State().Pods
+	got := testing.AllocsPerRun(10, func() {
+		for _, p := range pods {
+			if err := errors.Join(c.RemovePod(p.Namespace, p.Name), c.AddPod(p)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	})
+	if got > 0 {
+		t.Errorf("%v allocations for %d pods, want none", got, len(pods))
+	}
+}
+
 // Budgets that are gone leave nothing behind, however many there have been, each in
 // a namespace of its own or all in one; those that stay are charged as before.
 func TestBudgetsLeaveNothingBehind(t *testing.T) {
