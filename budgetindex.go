@@ -25,8 +25,8 @@ type budgetIndex struct {
 }
 
 type namespaceBudgets struct {
-	keys []keyedBudgets
-	others  []*budgetEntry // that require no label to have one value
+	keys   []keyedBudgets
+	others []*budgetEntry // that require no label to have one value
 }
 
 // keyedBudgets are those that are filed under labels of one key. The budgets of a namespace
