@@ -25,20 +25,11 @@ type budgetIndex struct {
 }
 
 type namespaceBudgets struct {
-	keys   []keyedBudgets
-	others []*budgetEntry // that require no label to have one value
+	byKey  map[string]budgetsByValue // of the label that they are filed under
+	others []*budgetEntry            // that require no label to have one value
 }
 
-// keyedBudgets are those that are filed under labels of one key. The budgets of a namespace
-// go by fewer keys than a pod has labels, so pods are asked for these.
-type keyedBudgets struct {
-	key     string
-	byValue map[string][]*budgetEntry
-}
-
-func (n *namespaceBudgets) indexOf(key string) int {
-	return slices.IndexFunc(n.keys, func(k keyedBudgets) bool { return k.key == key })
-}
+type budgetsByValue map[string][]*budgetEntry
 
 type label struct{ key, value string }
 
@@ -87,7 +78,7 @@ func (x *budgetIndex) file(e *budgetEntry) {
 	}
 	n := x.byNamespace[e.budget.Namespace]
 	if n == nil {
-		n = &namespaceBudgets{}
+		n = &namespaceBudgets{byKey: make(map[string]budgetsByValue)}
 		x.byNamespace[e.budget.Namespace] = n
 	}
 	l, ok := required(s)
@@ -96,33 +87,26 @@ func (x *budgetIndex) file(e *budgetEntry) {
 		n.others = append(n.others, e)
 		return
 	}
-	if n.indexOf(l.key) < 0 {
-		n.keys = append(n.keys, keyedBudgets{l.key, make(map[string][]*budgetEntry)})
+	if n.byKey[l.key] == nil {
+		n.byKey[l.key] = budgetsByValue{}
 	}
-	byValue := n.keys[n.indexOf(l.key)].byValue
-	byValue[l.value] = append(byValue[l.value], e)
+	n.byKey[l.key][l.value] = append(n.byKey[l.key][l.value], e)
 }
 
 func (x *budgetIndex) unfile(e *budgetEntry) {
-	s := e.budget.Selector
-	if s == nil || s.Validate() != nil {
+	n := x.byNamespace[e.budget.Namespace]
+	if n == nil || e.budget.Selector == nil {
 		return
 	}
-	n := x.byNamespace[e.budget.Namespace]
 	is := func(o *budgetEntry) bool { return o == e }
-	if l, ok := required(s); ok {
-		i := n.indexOf(l.key)
-		byValue := n.keys[i].byValue
-		if byValue[l.value] = slices.DeleteFunc(byValue[l.value], is); len(byValue[l.value]) == 0 {
-			delete(byValue, l.value)
-		}
-		if len(byValue) == 0 {
-			n.keys = slices.Delete(n.keys, i, i+1)
-		}
-	} else {
+	if l, ok := required(e.budget.Selector); !ok {
 		n.others = slices.DeleteFunc(n.others, is)
+	} else if list := slices.DeleteFunc(n.byKey[l.key][l.value], is); len(list) > 0 {
+		n.byKey[l.key][l.value] = list
+	} else if delete(n.byKey[l.key], l.value); len(n.byKey[l.key]) == 0 {
+		delete(n.byKey, l.key)
 	}
-	if len(n.others) == 0 && len(n.keys) == 0 {
+	if len(n.others) == 0 && len(n.byKey) == 0 {
 		delete(x.byNamespace, e.budget.Namespace)
 	}
 }
@@ -171,9 +155,15 @@ func (x *budgetIndex) over(r Release, p *Pod) []*budgetEntry {
 		}
 	}
 	take(n.others)
-	for _, k := range n.keys {
-		if value, ok := p.Labels[k.key]; ok {
-			take(k.byValue[value])
+	if len(p.Labels) <= len(n.byKey) { // by whichever are fewer
+		for key, value := range p.Labels {
+			take(n.byKey[key][value])
+		}
+	} else {
+		for key, byValue := range n.byKey {
+			if value, ok := p.Labels[key]; ok {
+				take(byValue[value])
+			}
 		}
 	}
 	slices.SortFunc(found, compareOrder)

@@ -173,13 +173,12 @@ func (c *Cluster) cloneBudgets(from *Cluster) {
 		return list
 	}
 	for namespace, n := range from.budgets.byNamespace {
-		m := &namespaceBudgets{others: of(n.others)}
-		for _, k := range n.keys {
-			byValue := make(map[string][]*budgetEntry, len(k.byValue))
-			for value, entries := range k.byValue {
-				byValue[value] = of(entries)
+		m := &namespaceBudgets{make(map[string]budgetsByValue, len(n.byKey)), of(n.others)}
+		for key, byValue := range n.byKey {
+			m.byKey[key] = make(budgetsByValue, len(byValue))
+			for value, entries := range byValue {
+				m.byKey[key][value] = of(entries)
 			}
-			m.keys = append(m.keys, keyedBudgets{k.key, byValue})
 		}
 		c.budgets.byNamespace[namespace] = m
 	}
