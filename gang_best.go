@@ -133,7 +133,7 @@ func newGangSearch(q *gangQuery) *gangSearch {
 	if f.ports {
 		s.ports = wantedPorts(model)
 	}
-	s.odd = slices.ContainsFunc(s.table.Units(), func(u columnar.Unit) bool { return u.Odd })
+	s.odd = slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
 
 	// The nodes that take a member once enough pods are gone. What nominated pods hold
 	// is not free; the nominations of members hold nothing.
