@@ -195,7 +195,8 @@ func (t *Table) widenStale() {
 	}
 }
 
-// refresh computes what of a row is stale. It takes O(residents + levels).
+// refresh computes what of a row is stale. It takes O(residents + levels), and moves the list of
+// the youngest for each resident that is among them.
 func (t *Table) refresh(node int, stale part) {
 	// All residents are gathered once, whatever is stale, as each level sums up those
 	// below it. Only what is stale is written: planes keep their extremes at each write.

@@ -102,7 +102,11 @@ func (t *Table) enterYoungest(node int) {
 	}
 	for i := len(r.residents) - 1; i >= 0 && r.priorities[i] == t.levels[0].low; i-- {
 		e := youth{age: age{r.residents[i].start, int32(node), int32(i)}}
-		if !e.younger(y.rest) || t.isSpent(&r.residents[i]) {
+		old := !e.younger(y.rest)
+		if old && r.grouped == 0 {
+			break // pods are in the order of their starts
+		}
+		if old || t.isSpent(&r.residents[i]) {
 			continue
 		}
 		for d := Seat + 1; d < t.dims; d++ {
@@ -158,8 +162,8 @@ func (t *Table) refillYoungest() {
 	}
 }
 
-// findYoungest makes the list anew. Starts must not be stale. Blocks with late ones come first,
-// so that few rows have to be read.
+// findYoungest makes the list anew. Starts must not be stale. Blocks and nodes with late ones
+// come first, so that few rows have to be read.
 func (t *Table) findYoungest() {
 	y := &t.youngest
 	if y.clear(); len(t.levels) == 0 {
@@ -172,10 +176,14 @@ func (t *Table) findYoungest() {
 	}
 	slices.SortStableFunc(blocks, func(a, b int) int { return cmp.Compare(starts.peak[b], starts.peak[a]) })
 	for _, b := range blocks {
-		for lane, start := range &starts.cells[b] {
-			if node := b*blockSize + lane; (age{start: start, node: int32(node)}).younger(y.rest) {
-				t.enterYoungest(node)
+		for mask := atLeastIn(t.free.lanesOf(b), &starts.cells[b], y.rest.start); mask != 0; {
+			lane := latestLane(&starts.cells[b], mask)
+			latest := age{start: starts.cells[b][lane], node: int32(b*blockSize + lane)}
+			if !latest.younger(y.rest) {
+				break
 			}
+			t.enterYoungest(int(latest.node))
+			mask &^= 1 << lane
 		}
 	}
 	y.changes = 0

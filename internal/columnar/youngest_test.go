@@ -130,6 +130,18 @@ func TestYoungestWithEnough(t *testing.T) {
 	}
 }
 
+// A group stands before the pods of its priority, even if it is younger than they are.
+func TestYoungestBehindOlderPods(t *testing.T) {
+	tab := grown(blockSize)
+	tab.importance = groupsFirst
+	tab.SetUnit(0, Unit{})
+	tab.Add(0, Resident{Ref: ^0, Cover: -1, Seats: 1, Start: 100}, []int64{1})
+	tab.settle()
+	if got, want := tab.youngest.list[0].age, (age{start: 100}); got != want {
+		t.Errorf("the youngest is %+v, want %+v", got, want)
+	}
+}
+
 // A list of which more than half has gone is filled again, once that is paid for.
 func TestYoungestAreRefilled(t *testing.T) {
 	const nodes = 5 * blockSize
@@ -151,10 +163,32 @@ func TestYoungestAreRefilled(t *testing.T) {
 	}
 }
 
-// Of a cluster that grew, the last block alone is read for the list.
-func TestYoungestAreFoundInLateBlocks(t *testing.T) {
-	tab := grown(5 * blockSize)
-	if first := slices.IndexFunc(tab.rows, func(r row) bool { return r.young }); first != 4*blockSize {
-		t.Errorf("node %d was listed, want none before %d", first, 4*blockSize)
+// Of a cluster that grew, the rows are read that the list has room for, and one more.
+func TestYoungestAreFoundOnLateNodes(t *testing.T) {
+	for blocks, listed := range map[int]int{5: 10, 300: 512} {
+		tab := grown(blocks * blockSize)
+		read := tab.Nodes() - slices.IndexFunc(tab.rows, func(r row) bool { return r.young })
+		if len(tab.youngest.list) != listed || read != listed+1 {
+			t.Errorf("%d blocks: %d listed of %d rows, want %d of one more", blocks, len(tab.youngest.list), read, listed)
+		}
+	}
+}
+
+// Node 1 is evaluated first, for its youngest, which its budget shields. What goes there ties
+// with the pod of node 0, so that one has to be looked at still, whenever they started.
+func TestYoungestTieGoesToTheFirstNode(t *testing.T) {
+	for _, start := range []int64{math.MinInt64 + 1, -9, 5} {
+		tab := New(2, false, byPriority)
+		tab.SetBudget(0, 1)
+		tab.DefineCover(0, []int32{0})
+		tab.AddNode([]int64{9, 2})
+		tab.AddNode([]int64{9, 4})
+		tab.Add(0, Resident{Ref: 0, Cover: -1, Seats: 1, Start: start}, []int64{2})
+		tab.Add(1, Resident{Ref: 1, Cover: 0, Seats: 1, Start: start}, []int64{2})
+		tab.Add(1, Resident{Ref: 2, Cover: 0, Seats: 1, Start: start + 1}, []int64{2})
+		var s Scratch
+		if node, _ := tab.Search(&Query{Priority: 1, Demands: []Demand{{1, 2}, {Seat, 1}}}, &s); node != 0 || s.Stats.Blocks > 0 {
+			t.Errorf("start %d: node %d, %+v; want node 0 and no block", start, node, s.Stats)
+		}
 	}
 }
