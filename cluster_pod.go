@@ -13,13 +13,13 @@ import (
 // nominated if it has a nominated node. It is an error if the name is taken or
 // the node it is bound to unknown.
 func (c *Cluster) AddPod(p *Pod) error {
-	if p == nil || p.Name == "" {
+	if p == nil || validatePodNames(p) != nil {
 		return validatePod(p)
 	}
 	c.ready()
 	c.fetch(p)
 
-	// Names are looked up while the requests are on their way.
+	// Names are looked up first: the map of requests is the last that memory sends.
 	key := c.pods.names.Key(p.Namespace, p.Name)
 	taken := c.pods.findKey(key, p.Namespace, p.Name) >= 0
 	a := c.arrivalOf(p, p.NominatedNode)
@@ -35,7 +35,7 @@ func (c *Cluster) AddPod(p *Pod) error {
 }
 
 // An arrival is a pod that comes, with what has to be looked up for it. It holds until the
-// cluster changes.
+// cluster changes, or the engine reads the requests of another pod.
 type arrival struct {
 	pod       *Pod
 	nominated string    // "" for a bound pod
