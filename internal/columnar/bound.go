@@ -170,7 +170,7 @@ func (x *search) lateEnough(mask uint64, starts *lanes, block, k int, violations
 	}
 	mask = x.winning(mask, starts, x.bestScore.Start, block)
 	if l := &x.levels[k]; k == 0 && violations == 0 && l.low == l.high && pods < lowestStarts {
-		mask = x.recentDo(block, mask)
+		mask = x.recentDo(block, mask, int(pods))
 	}
 	return mask, true
 }

@@ -40,6 +40,25 @@ func (x *search) fetch(block int, mask uint64, violations int64) {
 	x.fetched = sum
 }
 
+// blocksToFetch is for how many blocks at a time prospects are read ahead.
+const blocksToFetch = 8
+
+// fetchProspects reads what blocks have with so many victims of a level gone, which is in
+// another page of memory for each.
+func (x *search) fetchProspects(blocks []int32, k, pods int) {
+	p, sum := x.prospectsOf(k), uint64(0)
+	for _, d := range x.Demands {
+		if d.Dim == Seat || pods > p.most {
+			continue
+		}
+		for _, b := range blocks {
+			c := p.of(int(b), d.Dim, pods)
+			sum += c[0] + c[codeWords/2] // two lines
+		}
+	}
+	x.fetched = uint32(sum)
+}
+
 // Fetch reads what an update of a node goes through, so that all of it is on the way at
 // the same time: most of the row, since the residents behind one that comes or goes move, and
 // what is free. Only updates may call it.

@@ -49,3 +49,21 @@ func TestFetch(t *testing.T) {
 		}
 	}
 }
+
+// Of the blocks asked for, both lines of the prospects for that number of victims are read, and
+// none for more victims than are told apart.
+func TestFetchProspects(t *testing.T) {
+	tab := New(2, false, byPriority)
+	for n := range 3 * blockSize {
+		tab.AddNode([]int64{1, int64(n)})
+		tab.Add(n, Resident{Ref: int32(n), Cover: -1, Seats: 1}, []int64{int64(n)})
+	}
+	tab.settleAll()
+	const firstOfLines = 0 + 8 + 2*blockSize + 2*blockSize + 8 // a node makes its number available
+	for pods, want := range map[int]uint16{1: firstOfLines, mostCounted: firstOfLines, mostCounted + 1: 0} {
+		x := search{Table: tab, Query: &Query{Demands: []Demand{{1, 1}, {Seat, 1}}}, Scratch: &Scratch{}}
+		if x.fetchProspects([]int32{2, 0}, 0, pods); uint16(x.fetched) != want {
+			t.Errorf("%d victims: %d, want %d", pods, uint16(x.fetched), want)
+		}
+	}
+}

@@ -64,13 +64,19 @@ func mostOf(code uint16) int64 {
 	return int64(code&(1<<9-1)|1<<9)<<shift + (1<<shift - 1)
 }
 
+// placeOfCode returns in which word the code of a lane is, and from which bit on.
+func placeOfCode(lane int) (word, shift uint) {
+	return uint(lane) % codeWords, uint(lane) % blockSize / codeWords * codeBits
+}
+
 func (c *codes) at(lane int) uint16 {
-	return uint16(c[lane%codeWords] >> (lane / codeWords * codeBits))
+	word, shift := placeOfCode(lane)
+	return uint16(c[word] >> shift)
 }
 
 func (c *codes) set(lane int, code uint16) {
-	word, shift := &c[lane%codeWords], lane/codeWords*codeBits
-	*word = *word&^(math.MaxUint16<<shift) | uint64(code)<<shift
+	word, shift := placeOfCode(lane)
+	c[word] = c[word]&^(math.MaxUint16<<shift) | uint64(code)<<shift
 }
 
 func (c *codes) max() uint16 {
@@ -97,19 +103,6 @@ func (c *codes) atLeast(code uint16) (enough uint64) {
 		enough = enough>>1 | ((w[3]|codeSigns)-want)&codeSigns
 	}
 	return enough
-}
-
-// atLeastIn returns which lanes of a mask do.
-func (c *codes) atLeastIn(mask uint64, code uint16) uint64 {
-	if bits.OnesCount64(mask) > denseLanes/2 {
-		return mask & c.atLeast(code)
-	}
-	for m := mask; m != 0; m &= m - 1 {
-		if i := bits.TrailingZeros64(m); c.at(i) < code {
-			mask &^= 1 << i
-		}
-	}
-	return mask
 }
 
 func newProspects(most, dims, nodes int) prospects {

@@ -28,7 +28,9 @@ func (x *search) findAble(p *plane) {
 		to := min(from+blockSize, x.blocks())
 		mask := ^uint64(0) >> (blockSize - (to - from))
 		for _, d := range x.Demands {
-			mask &= atLeastOf(p.dims[d.Dim].peak[from:to], d.Amount)
+			if mask &= atLeastOf(p.dims[d.Dim].peak[from:to], d.Amount); mask == 0 {
+				break
+			}
 		}
 		x.able = append(x.able, mask)
 	}
@@ -74,6 +76,8 @@ func (x *search) searchWithin(k, pods int) {
 			if blocks = lateOf(blocks, peaks, latest); len(blocks) == 0 {
 				return
 			}
+		} else if len(blocks)%blocksToFetch == 0 {
+			x.fetchProspects(blocks[:blocksToFetch], k, pods)
 		}
 		if b := int(blocks[0]); latest == never || peaks[b] >= x.toWin(latest, b*blockSize) {
 			best := x.bestNode
@@ -142,7 +146,7 @@ func (x *search) searchFound(block, k, pods int, starts *lanes, latest int64) {
 	p := x.prospectsOf(k)
 	for j, d := range x.Demands {
 		if mask != 0 && d.Dim != Seat && pods <= p.most {
-			mask = p.of(block, d.Dim, pods).atLeastIn(mask, x.wanted[j])
+			mask &= p.of(block, d.Dim, pods).atLeast(x.wanted[j])
 		}
 	}
 
@@ -197,23 +201,20 @@ func (x *search) withinSum(k, pods, block int, mask uint64) uint64 {
 }
 
 // recentDo narrows nodes of a block down to those of which the residents of the lowest
-// level that started late enough to win make up for what is missing.
-func (x *search) recentDo(block int, mask uint64) uint64 {
+// level that started late enough to win make up for what is missing. Each of the nodes is known
+// to have so many such pods at least.
+func (x *search) recentDo(block int, mask uint64, pods int) (enough uint64) {
+	// Round n is about the nodes that have n such residents, and not enough with fewer gone.
 	l := &x.levels[0]
-	for m := mask; m != 0; m &= m - 1 {
-		lane := bits.TrailingZeros64(m)
-		start, n := x.toWin(x.bestScore.Start, block*blockSize+lane), 0
-		for n < lowestStarts && l.latest.dims[n].cells[block][lane] >= start {
-			n++
-		}
-		if n == lowestStarts {
-			continue // there may be more of them
-		}
+	for n := pods; mask != 0 && n < lowestStarts; n++ {
+		reached := mask
 		for j, d := range x.Demands {
-			if n == 0 || d.Dim != Seat && l.recent.of(block, d.Dim, n).at(lane) < x.wanted[j] {
-				mask &^= 1 << lane
+			if reached != 0 && d.Dim != Seat {
+				reached &= l.recent.of(block, d.Dim, n).atLeast(x.wanted[j])
 			}
 		}
+		enough |= reached
+		mask = x.winning(mask&^reached, &l.latest.dims[n].cells[block], x.bestScore.Start, block)
 	}
-	return mask
+	return enough | mask // those that are left may have more of them than are kept
 }

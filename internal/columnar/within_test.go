@@ -1,6 +1,52 @@
 package columnar
 
-import "testing"
+import (
+	"math/rand/v2"
+	"testing"
+)
+
+// A block at a time, the same nodes are left as by adding up, node by node, what the residents
+// request that started late enough. Amounts are so small that their codes are exact.
+func TestRecentDoIsItsTwin(t *testing.T) {
+	const nodes, starts = 2*blockSize - 5, 12
+	r := rand.New(rand.NewPCG(1, 2))
+	tab := New(3, false, byPriority)
+	for n := range nodes {
+		tab.AddNode([]int64{20, 50, 50})
+		for range r.IntN(lowestStarts + 4) {
+			tab.Add(n, Resident{Ref: int32(tab.residents), Cover: -1, Seats: 1, Start: r.Int64N(starts)}, []int64{r.Int64N(10), r.Int64N(10)})
+		}
+	}
+	tab.settleAll()
+
+	for range 2000 {
+		q := &Query{Priority: 1, Demands: []Demand{{2, 1 + r.Int64N(55)}, {1, 1 + r.Int64N(55)}, {Seat, 1}}}
+		x := search{Table: tab, Query: q, Scratch: &Scratch{}, bestNode: r.IntN(nodes)}
+		x.begin()
+		x.bestScore.Start = r.Int64N(starts)
+		block, pods := r.IntN(2), 1+r.IntN(lowestStarts-1)
+		var asked, want uint64
+		for lane := range tab.free.inBlock(block) {
+			node := block*blockSize + lane
+			late, first, second := 0, tab.Free(node, 1), tab.Free(node, 2)
+			for i, e := range tab.Residents(node, 0) {
+				if e.Start > x.bestScore.Start || e.Start == x.bestScore.Start && node < x.bestNode {
+					late, first, second = late+1, first+tab.Request(node, i, 1), second+tab.Request(node, i, 2)
+				}
+			}
+			if late < pods || node == x.bestNode {
+				continue
+			}
+			asked |= 1 << lane
+			if late >= lowestStarts || second >= q.Demands[0].Amount && first >= q.Demands[1].Amount {
+				want |= 1 << lane
+			}
+		}
+		if got := x.recentDo(block, asked, pods); got != want {
+			t.Fatalf("%v, %d pods, against start %d on node %d: of block %d nodes %b, want %b", q.Demands, pods, x.bestScore.Start, x.bestNode, block, got, want)
+		}
+	}
+}
 
 // What the latest starts kept make available rules a node out only where these are all that
 // started late enough: with more of them the largest may be another.
