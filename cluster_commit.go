@@ -3,6 +3,7 @@ package preemption
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 )
@@ -100,12 +101,12 @@ type commitment struct {
 	evicted     map[int32]bool // the victims
 	cleared     []int32        // nominations
 	nominations []nomination
-	coming      map[*nodeSlot]Resources // what those to be nominated there request
+	coming      committed // what those to be nominated request, wherever
 	err         error
 }
 
 func newCommitment(c *Cluster) *commitment {
-	return &commitment{cluster: c, evicted: make(map[int32]bool), coming: make(map[*nodeSlot]Resources)}
+	return &commitment{cluster: c, evicted: make(map[int32]bool)}
 }
 
 type nomination struct {
@@ -169,18 +170,21 @@ func (m *commitment) expect(s *nodeSlot, p *Pod) error {
 	if err := validatePod(p); err != nil {
 		return err
 	}
-	if m.coming[s] == nil {
-		m.coming[s] = make(Resources)
+	if m.coming = m.coming.plus(p.Requests); s.committed.add(m.coming).small() {
+		return nil // even if they all came here
 	}
-	sum := m.coming[s]
-	for name, amount := range p.Requests {
-		if sum[name] > math.MaxInt64-amount {
-			return errOverflow
+	sum := make(Resources)
+	maps.Copy(sum, p.Requests)
+	for _, n := range m.nominations {
+		if n.node != s.node.Name {
+			continue
 		}
-		sum[name] += amount
-	}
-	if s.committed.plus(sum).small() {
-		return nil
+		for name, amount := range n.pod.Requests {
+			if sum[name] > math.MaxInt64-amount {
+				return errOverflow
+			}
+			sum[name] += amount
+		}
 	}
 	if name := m.cluster.overflow(s, sum); name != "" {
 		return fmt.Errorf("%s: %w", name, errOverflow)

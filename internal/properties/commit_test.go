@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"testing"
 
@@ -248,3 +249,34 @@ func TestStaleCommitProperty(t *testing.T) {
 }
 
 func sameIncarnation(a, b *preemption.Pod) bool { return a.UID == b.UID || a.UID == "" || b.UID == "" }
+
+// A gang is refused, with nothing changed, exactly if nominating its members one by one
+// would have a sum of requests on some node overflow.
+func TestCommitGroupOverflow(t *testing.T) {
+	requests := rapid.MapOfN(rapid.SampledFrom([]string{"a", "b"}),
+		rapid.SampledFrom([]int64{1, math.MaxInt64 / 2, math.MaxInt64/2 + 1, math.MaxInt64}), 0, 2)
+	nodes := []*preemption.Node{{Name: "n0"}, {Name: "n1"}}
+	rapid.Check(t, func(t *rapid.T) {
+		bound := &preemption.Pod{Name: "bound", NodeName: "n0", Requests: requests.Draw(t, "bound")}
+		c, err := preemption.NewCluster(preemption.ClusterState{Nodes: nodes, Pods: []*preemption.Pod{bound}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		gang, twin := &preemption.GangResult{Nomination: preemption.SetNomination}, c.Clone()
+		for refused := false; !refused && len(gang.Assignments) < 6; {
+			p := &preemption.Pod{Name: fmt.Sprint(len(gang.Assignments)), Requests: requests.Draw(t, "member")}
+			node := rapid.SampledFrom(nodes).Draw(t, "node")
+			gang.Assignments = append(gang.Assignments, preemption.Assignment{Pod: p, Node: node})
+			if refused = twin.Nominate(p, node.Name) != nil; refused {
+				twin = c
+			}
+			committed := c.Clone()
+			if err := committed.CommitGroup(gang); (err != nil) != refused {
+				t.Fatalf("CommitGroup: %v; refused one by one: %t", err, refused)
+			}
+			if diff := cmp.Diff(twin.State(), committed.State()); diff != "" {
+				t.Fatalf("the cluster (-want +got):\n%s", diff)
+			}
+		}
+	})
+}
