@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"maps"
 	"slices"
+	"strings"
 
 	"example.com/preemption/internal/index"
 )
@@ -25,11 +26,20 @@ type budgetIndex struct {
 }
 
 type namespaceBudgets struct {
-	byKey  map[string]budgetsByValue // of the label that they are filed under
-	others []*budgetEntry            // that require no label to have one value
+	keyed  []keyedBudgets // in the order of their keys; mostly one or two
+	others []*budgetEntry // that require no label to have one value
 }
 
-type budgetsByValue map[string][]*budgetEntry
+// keyedBudgets are filed under labels of one key.
+type keyedBudgets struct {
+	key     string
+	byValue map[string][]*budgetEntry
+}
+
+// find returns where the budgets of a key are, or would be.
+func (n *namespaceBudgets) find(key string) (at int, found bool) {
+	return slices.BinarySearchFunc(n.keyed, key, func(k keyedBudgets, key string) int { return strings.Compare(k.key, key) })
+}
 
 type label struct{ key, value string }
 
@@ -78,7 +88,7 @@ func (x *budgetIndex) file(e *budgetEntry) {
 	}
 	n := x.byNamespace[e.budget.Namespace]
 	if n == nil {
-		n = &namespaceBudgets{byKey: make(map[string]budgetsByValue)}
+		n = &namespaceBudgets{}
 		x.byNamespace[e.budget.Namespace] = n
 	}
 	l, ok := required(s)
@@ -87,10 +97,12 @@ func (x *budgetIndex) file(e *budgetEntry) {
 		n.others = append(n.others, e)
 		return
 	}
-	if n.byKey[l.key] == nil {
-		n.byKey[l.key] = budgetsByValue{}
+	at, found := n.find(l.key)
+	if !found {
+		n.keyed = slices.Insert(n.keyed, at, keyedBudgets{l.key, make(map[string][]*budgetEntry)})
 	}
-	n.byKey[l.key][l.value] = append(n.byKey[l.key][l.value], e)
+	byValue := n.keyed[at].byValue
+	byValue[l.value] = append(byValue[l.value], e)
 }
 
 func (x *budgetIndex) unfile(e *budgetEntry) {
@@ -101,12 +113,15 @@ func (x *budgetIndex) unfile(e *budgetEntry) {
 	is := func(o *budgetEntry) bool { return o == e }
 	if l, ok := required(e.budget.Selector); !ok {
 		n.others = slices.DeleteFunc(n.others, is)
-	} else if list := slices.DeleteFunc(n.byKey[l.key][l.value], is); len(list) > 0 {
-		n.byKey[l.key][l.value] = list
-	} else if delete(n.byKey[l.key], l.value); len(n.byKey[l.key]) == 0 {
-		delete(n.byKey, l.key)
+	} else if at, found := n.find(l.key); found {
+		byValue := n.keyed[at].byValue
+		if list := slices.DeleteFunc(byValue[l.value], is); len(list) > 0 {
+			byValue[l.value] = list
+		} else if delete(byValue, l.value); len(byValue) == 0 {
+			n.keyed = slices.Delete(n.keyed, at, at+1)
+		}
 	}
-	if len(n.others) == 0 && len(n.byKey) == 0 {
+	if len(n.others) == 0 && len(n.keyed) == 0 {
 		delete(x.byNamespace, e.budget.Namespace)
 	}
 }
@@ -155,14 +170,16 @@ func (x *budgetIndex) over(r Release, p *Pod) []*budgetEntry {
 		}
 	}
 	take(n.others)
-	if len(p.Labels) <= len(n.byKey) { // by whichever are fewer
-		for key, value := range p.Labels {
-			take(n.byKey[key][value])
+	if len(p.Labels) >= len(n.keyed) { // by whichever are fewer
+		for _, k := range n.keyed {
+			if value, ok := p.Labels[k.key]; ok {
+				take(k.byValue[value])
+			}
 		}
-	} else {
-		for key, byValue := range n.byKey {
-			if value, ok := p.Labels[key]; ok {
-				take(byValue[value])
+	} else if len(p.Labels) > 0 {
+		for key, value := range p.Labels {
+			if at, ok := n.find(key); ok {
+				take(n.keyed[at].byValue[value])
 			}
 		}
 	}

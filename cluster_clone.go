@@ -173,12 +173,13 @@ func (c *Cluster) cloneBudgets(from *Cluster) {
 		return list
 	}
 	for namespace, n := range from.budgets.byNamespace {
-		m := &namespaceBudgets{make(map[string]budgetsByValue, len(n.byKey)), of(n.others)}
-		for key, byValue := range n.byKey {
-			m.byKey[key] = make(budgetsByValue, len(byValue))
-			for value, entries := range byValue {
-				m.byKey[key][value] = of(entries)
+		m := &namespaceBudgets{others: of(n.others)}
+		for _, k := range n.keyed {
+			byValue := make(map[string][]*budgetEntry, len(k.byValue))
+			for value, entries := range k.byValue {
+				byValue[value] = of(entries)
 			}
+			m.keyed = append(m.keyed, keyedBudgets{k.key, byValue})
 		}
 		c.budgets.byNamespace[namespace] = m
 	}
