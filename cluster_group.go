@@ -380,9 +380,9 @@ func (u *groupUnit) shareOf(s *nodeSlot) int {
 
 // moveUnits follows a node that was replaced in the units with pods on it.
 func (c *Cluster) moveUnits(s *nodeSlot) {
-	for _, p := range s.pods {
-		if u := c.unitOfPod(p); u != nil {
-			u.changed()
+	for ref := range c.engine.table.Ranks(s.index, 0) { // the row says which, without a look at every pod
+		if ref < 0 {
+			c.engine.units[^ref].changed()
 		}
 	}
 }

@@ -99,10 +99,8 @@ func validateNode(n *Node) error {
 	if n.Name == "" {
 		return errors.New("preemption: node without a name")
 	}
-	for _, name := range n.Allocatable.names() {
-		if q := n.Allocatable[name]; q < 0 {
-			return fmt.Errorf("preemption: node %s: allocatable %s is negative: %d", n.Name, name, q)
-		}
+	if name, found := n.Allocatable.negative(); found {
+		return fmt.Errorf("preemption: node %s: allocatable %s is negative: %d", n.Name, name, n.Allocatable[name])
 	}
 	return nil
 }

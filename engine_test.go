@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"example.com/preemption/internal/exampletest"
 )
@@ -504,6 +506,25 @@ func TestRoomForMore(t *testing.T) {
 	for n := range 1000 {
 		if room := roomFor(n); room <= n || room > n+n/16+1 {
 			t.Fatalf("room for %d pods is %d", n, room)
+		}
+	}
+}
+
+// Starts are nanoseconds as far as an int64 holds them, and stay at its ends beyond.
+func TestStartsAtTheEndsOfTime(t *testing.T) {
+	for _, d := range []time.Duration{0, 1, time.Second, time.Hour} {
+		for _, test := range []struct {
+			start time.Time
+			want  int64
+		}{
+			{minStart.Add(-d), math.MinInt64 + 1}, {minStart.Add(d), math.MinInt64 + 1 + int64(d)},
+			{time.Unix(0, 0).Add(-d), -int64(d)}, {time.Unix(0, 0).Add(d), int64(d)},
+			{maxStart.Add(-d), math.MaxInt64 - int64(d)}, {maxStart.Add(d), notStarted},
+			{time.Time{}, notStarted},
+		} {
+			if got := startOf(test.start); got != test.want {
+				t.Errorf("startOf(%v) = %d, want %d", test.start, got, test.want)
+			}
 		}
 	}
 }

@@ -123,7 +123,8 @@ const notStarted = math.MaxInt64
 // 1970, clamped to what int64 holds (the years 1678 to 2262). The least int64 is left
 // to the engine, where it says that there is no start.
 func startOf(t time.Time) int64 {
-	switch {
+	switch seconds := t.Unix(); {
+	case 0 <= seconds && seconds < math.MaxInt64/int64(time.Second): // mostly, and soonest seen
 	case t.IsZero():
 		return notStarted
 	case t.Before(minStart):
@@ -159,20 +160,23 @@ func validatePod(p *Pod) error {
 	if p.Requests.usual() {
 		return nil
 	}
-	var negative []string
-	for name, q := range p.Requests {
-		if name == PodCount {
-			return fmt.Errorf("preemption: pod %s: it requests %q: a pod takes one place on its node without saying so", p, PodCount)
-		}
-		if q < 0 {
-			negative = append(negative, name)
-		}
+	if _, found := p.Requests[PodCount]; found {
+		return fmt.Errorf("preemption: pod %s: it requests %q: a pod takes one place on its node without saying so", p, PodCount)
 	}
-	if len(negative) > 0 {
-		name := slices.Min(negative)
+	if name, found := p.Requests.negative(); found {
 		return fmt.Errorf("preemption: pod %s: request for %s is negative: %d", p, name, p.Requests[name])
 	}
 	return nil
+}
+
+// negative returns the first resource by name whose amount is negative.
+func (r Resources) negative() (first string, found bool) {
+	for name, amount := range r {
+		if amount < 0 && (!found || name < first) {
+			first, found = name, true
+		}
+	}
+	return first, found
 }
 
 // usual reports whether these are requests for processors and memory alone, and can be

@@ -88,12 +88,14 @@ func (p *plane) grow() {
 }
 
 // at returns a node's amount in one dimension.
-func (p *plane) at(node, dim int) int64 { return p.dims[dim].cells[node/blockSize][node%blockSize] }
+func (p *plane) at(node, dim int) int64 {
+	return p.dims[dim].cells[uint(node)/blockSize][uint(node)%blockSize]
+}
 
 // set changes a node's amount in one dimension.
 func (p *plane) set(node, dim int, amount int64) {
 	// A new extreme shows at once. Only where the old one is gone the block is gone
-	// through.
+	// through; a trough is often that of other nodes too, which are as full.
 	d, b := &p.dims[dim], node/blockSize
 	cell := &d.cells[b][node%blockSize]
 	old := *cell
@@ -108,7 +110,7 @@ func (p *plane) set(node, dim int, amount int64) {
 	}
 	if amount <= d.trough[b] {
 		d.trough[b] = amount
-	} else if old == d.trough[b] {
+	} else if old == d.trough[b] && !slices.Contains(d.cells[b][:p.inBlock(b)], old) {
 		d.trough[b] = d.cells[b].min(p.inBlock(b))
 	}
 }

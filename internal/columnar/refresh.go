@@ -28,9 +28,15 @@ type staleRows struct {
 	lock    sync.Mutex
 }
 
-// add notes that of a row this much is stale, beside what is already.
-func (s *staleRows) add(node int, what part) {
-	s.parts[node] = s.parts[node].and(what)
+// add notes that of a row this much is stale, beside what is already: what one change makes
+// stale, another does not mend.
+func (s *staleRows) add(node int, what *part) {
+	p := &s.parts[node]
+	p.clean |= what.clean
+	p.prospects |= what.prospects
+	p.starts |= what.starts
+	p.late |= what.late
+	p.spent = p.spent || what.spent
 	if !s.waiting.Load() { // an atomic write waits for all writes before it, a read for none
 		s.waiting.Store(true)
 	}
@@ -67,12 +73,6 @@ var (
 	everything = part{clean: allLevels, prospects: allLevels, starts: allLevels, late: allLevels, spent: true}
 	resized    = part{prospects: allLevels, starts: only(0)} // free and clean follow at once
 )
-
-// and is what is stale after two changes. What one of them makes stale, the other does not
-// mend.
-func (p part) and(o part) part {
-	return part{p.clean | o.clean, p.prospects | o.prospects, p.starts | o.starts, p.late | o.late, p.spent || o.spent}
-}
 
 // moved is what is stale once a resident of a level has come or gone. What goes
 // with it makes available what it takes, so that only counts below its level, or on
@@ -121,7 +121,7 @@ func (t *Table) TouchCovered(node int, cover int32) {
 func (t *Table) mark(node int, what part) {
 	t.journal.note(node)
 	r := &t.rows[node]
-	t.stale.add(node, what)
+	t.stale.add(node, &what)
 	if !r.waits {
 		r.waits = true
 		t.stale.nodes = append(t.stale.nodes, int32(node))
@@ -132,7 +132,7 @@ func (t *Table) mark(node int, what part) {
 func (t *Table) markLater(node int, what part) {
 	t.journal.note(node)
 	r := &t.rows[node]
-	t.stale.add(node, what)
+	t.stale.add(node, &what)
 	if !r.waits && !r.waitsLong {
 		r.waitsLong = true
 		t.stale.later = append(t.stale.later, int32(node))

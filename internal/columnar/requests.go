@@ -90,7 +90,7 @@ func (q *requests) insert(i int, amounts []int64) {
 		q.pack(slices.Insert(q.all(), at, amounts...))
 		return
 	}
-	q.small = slices.Insert(q.small, at, make([]uint32, len(amounts))...)
+	q.small = opened(q.small, at, len(amounts))
 	for d, x := range amounts {
 		q.small[at+d] = uint32(x >> (q.shift[d] & 63))
 	}
@@ -100,7 +100,7 @@ func (q *requests) insert(i int, amounts []int64) {
 func (q *requests) drop(i int) {
 	from, to := i*int(q.width), (i+1)*int(q.width)
 	if q.large == nil {
-		q.small = slices.Delete(q.small, from, to)
+		q.small = append(q.small[:from], q.small[to:]...)
 	} else {
 		q.pack(slices.Delete(*q.large, from, to)) // there may be grains for what is left
 	}

@@ -64,14 +64,21 @@ func kept(x *Resident) resident {
 func (r *row) set(i int, x *Resident) { r.priorities[i], r.residents[i] = x.Priority, kept(x) }
 
 func (r *row) insert(i int, x *Resident) {
-	r.priorities = slices.Insert(r.priorities, i, x.Priority)
-	r.residents = slices.Insert(r.residents, i, kept(x))
+	r.priorities, r.residents = opened(r.priorities, i, 1), opened(r.residents, i, 1)
+	r.set(i, x)
+}
+
+// opened returns the list with a gap of n at i, for the caller to fill.
+func opened[T any](list []T, i, n int) []T {
+	list = slices.Grow(list, n)[:len(list)+n]
+	copy(list[i+n:], list[i:])
+	return list
 }
 
 // drop takes resident i out of a row.
 func (r *row) drop(i int) {
-	r.priorities = slices.Delete(r.priorities, i, i+1)
-	r.residents = slices.Delete(r.residents, i, i+1)
+	r.priorities = append(r.priorities[:i], r.priorities[i+1:]...)
+	r.residents = append(r.residents[:i], r.residents[i+1:]...)
 	r.requests.drop(i)
 }
 
