@@ -528,3 +528,29 @@ func TestStartsAtTheEndsOfTime(t *testing.T) {
 		}
 	}
 }
+
+// The index finds the budgets whose selectors match, for all sets of keys that budgets go by and
+// that a pod has: fewer, more and others.
+func TestBudgetIndexByKeys(t *testing.T) {
+	keys := []string{"c", "a", "d", "b"}
+	for filed := range 1 << len(keys) {
+		for labelled := range 1 << len(keys) {
+			x, p := newBudgetIndex(), &Pod{Labels: map[string]string{}}
+			var want []*budgetEntry
+			for i, key := range keys {
+				if labelled>>i&1 > 0 {
+					p.Labels[key] = "x"
+				}
+				e := x.add(&PodDisruptionBudget{Name: key, Selector: &Selector{MatchLabels: map[string]string{key: "x"}}})
+				if filed>>i&1 == 0 {
+					x.remove(e)
+				} else if e.budget.Selector.Matches(p.Labels) {
+					want = append(want, e)
+				}
+			}
+			if got := x.over(Release138, p); !slices.Equal(got, want) {
+				t.Errorf("budgets for keys %04b, labels %v: %v, want %v", filed, p.Labels, got, want)
+			}
+		}
+	}
+}

@@ -94,8 +94,8 @@ func (p *plane) at(node, dim int) int64 {
 
 // set changes a node's amount in one dimension.
 func (p *plane) set(node, dim int, amount int64) {
-	// A new extreme shows at once. Only where the old one is gone the block is gone
-	// through; a trough is often that of other nodes too, which are as full.
+	// A new extreme shows at once. Only if the node had the old one is the block gone through,
+	// for a trough no further than to another node that has it: many are equally full.
 	d, b := &p.dims[dim], node/blockSize
 	cell := &d.cells[b][node%blockSize]
 	old := *cell

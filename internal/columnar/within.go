@@ -204,7 +204,7 @@ func (x *search) withinSum(k, pods, block int, mask uint64) uint64 {
 // level that started late enough to win make up for what is missing. Each of the nodes is known
 // to have so many such pods at least.
 func (x *search) recentDo(block int, mask uint64, pods int) (enough uint64) {
-	// Round n is about the nodes that have n such residents, and not enough with fewer gone.
+	// Round n is about the nodes with n such residents or more, and not enough with fewer gone.
 	l := &x.levels[0]
 	for n := pods; mask != 0 && n < lowestStarts; n++ {
 		reached := mask
