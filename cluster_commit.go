@@ -186,7 +186,7 @@ func (m *commitment) expect(s *nodeSlot, p *Pod) error {
 			sum[name] += amount
 		}
 	}
-	if name := m.cluster.overflow(s, sum); name != "" {
+	if name, found := m.cluster.overflow(s, sum); found {
 		return fmt.Errorf("%s: %w", name, errOverflow)
 	}
 	return nil

@@ -34,7 +34,7 @@ func (c *Cluster) enterNode(n *Node) (*nodeSlot, error) {
 	}
 	if !s.committed.small() {
 		for _, p := range c.nominated[n.Name] {
-			if name := c.overflow(s, p.Requests.none()); name != "" {
+			if name, found := c.overflow(s, p.Requests.none()); found {
 				return nil, fmt.Errorf("preemption: node %s: nominated pod %s: %s: %w", n.Name, p, name, errOverflow)
 			}
 		}
@@ -149,7 +149,7 @@ func (c *Cluster) commit(s *nodeSlot, p *Pod, requests []int64) error {
 		total = total.plus(p.Requests)
 	}
 	if !total.small() {
-		if name := c.overflow(s, p.Requests); name != "" {
+		if name, found := c.overflow(s, p.Requests); found {
 			return overflowOn(s, p, name)
 		}
 	}
@@ -163,18 +163,18 @@ func overflowOn(s *nodeSlot, p *Pod, resource string) error {
 }
 
 // overflow adds the requests of a node up, resource by resource, with some more, and
-// returns the first by name whose sum is not an int64, "" if all are.
-func (c *Cluster) overflow(s *nodeSlot, more Resources) string {
+// returns the first by name whose sum is not an int64.
+func (c *Cluster) overflow(s *nodeSlot, more Resources) (first string, found bool) {
 	for _, name := range more.names() {
 		sum := more[name]
 		for _, pods := range [][]*Pod{s.pods, c.nominated[s.node.Name]} {
 			for _, p := range pods {
 				if sum > math.MaxInt64-p.Requests[name] {
-					return name
+					return name, true
 				}
 				sum += p.Requests[name]
 			}
 		}
 	}
-	return ""
+	return "", false
 }

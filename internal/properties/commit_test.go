@@ -250,10 +250,10 @@ func TestStaleCommitProperty(t *testing.T) {
 
 func sameIncarnation(a, b *preemption.Pod) bool { return a.UID == b.UID || a.UID == "" || b.UID == "" }
 
-// A gang is refused, with nothing changed, exactly if nominating its members one by one
-// would have a sum of requests on some node overflow.
+// A gang is refused, with nothing changed, exactly if a sum of requests on some node would
+// overflow, whatever the resource is called: as its members are one by one, and by NewCluster.
 func TestCommitGroupOverflow(t *testing.T) {
-	requests := rapid.MapOfN(rapid.SampledFrom([]string{"a", "b"}),
+	requests := rapid.MapOfN(rapid.SampledFrom([]string{"", "a"}),
 		rapid.SampledFrom([]int64{1, math.MaxInt64 / 2, math.MaxInt64/2 + 1, math.MaxInt64}), 0, 2)
 	nodes := []*preemption.Node{{Name: "n0"}, {Name: "n1"}}
 	rapid.Check(t, func(t *rapid.T) {
@@ -267,7 +267,13 @@ func TestCommitGroupOverflow(t *testing.T) {
 			p := &preemption.Pod{Name: fmt.Sprint(len(gang.Assignments)), Requests: requests.Draw(t, "member")}
 			node := rapid.SampledFrom(nodes).Draw(t, "node")
 			gang.Assignments = append(gang.Assignments, preemption.Assignment{Pod: p, Node: node})
-			if refused = twin.Nominate(p, node.Name) != nil; refused {
+			state := twin.State()
+			state.Pods = append(state.Pods, &preemption.Pod{Name: p.Name, Requests: p.Requests, NominatedNode: node.Name})
+			_, err := preemption.NewCluster(state)
+			if refused = twin.Nominate(p, node.Name) != nil; refused != (err != nil) {
+				t.Fatalf("NewCluster: %v; refused by Nominate: %t", err, refused)
+			}
+			if refused {
 				twin = c
 			}
 			committed := c.Clone()
