@@ -34,6 +34,7 @@ func NewCluster(state ClusterState) (*Cluster, error) {
 		l.note(at("disruption budget", i, b == nil, func() error { return l.addBudget(b) }))
 	}
 	l.requested = requestColumns{pods: len(state.Pods), byName: make(map[string]int)}
+	l.priorities, l.starts = make([]int32, len(state.Pods)), make([]int64, len(state.Pods))
 	l.enterPods(state.Pods)
 	if len(l.errs) > 0 {
 		return nil, errors.Join(l.errs...)
@@ -81,7 +82,11 @@ type loading struct {
 	*Cluster
 	errs      []error
 	requested requestColumns
-	last      *nodeSlot // of the pod before; most states list pods by node
+	// Of the pods, by number, so that they need not come from memory a second time.
+	priorities []int32
+	starts     []int64
+
+	last *nodeSlot // of the pod before; most states list pods by node
 	// sums is what is requested on each node, by number and resource. They are kept
 	// once one is so large that it might overflow.
 	sums []Resources
@@ -159,6 +164,7 @@ func (l *loading) enterPod(p *Pod, key index.Key) error {
 	}
 	l.pods.entries = append(l.pods.entries, e)
 	l.pods.names.AddKey(key, id)
+	l.priorities[id], l.starts[id] = p.Priority, startOf(p.Start)
 	switch {
 	case bound != nil:
 		if len(p.HostPorts) > 0 {

@@ -295,7 +295,7 @@ func (e *engine) load(l *loading, shares map[*groupUnit][]int64) {
 		amounts = amounts[:0]
 		for _, id := range l.on(s) {
 			if u := l.unitOf[id]; u == nil {
-				row = append(row, plainResident(l.pods.at(id), id))
+				row = append(row, columnar.Resident{Priority: l.priorities[id], Ref: id, Cover: l.pods.at(id).cover, Seats: 1, Start: l.starts[id]})
 			} else if x := e.share(u, u.shares[u.shareOf(s)]); !slices.ContainsFunc(row, func(o columnar.Resident) bool { return o.Ref == x.Ref }) {
 				row = append(row, x)
 			}

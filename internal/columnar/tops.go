@@ -114,13 +114,12 @@ func (t *tops) set(node, dim int, largest []int64) {
 // enter puts an amount in its place among the largest, largest first, of which
 // as many are kept as prospects tell apart.
 func enter(largest []int64, request int64) []int64 {
-	for i, other := range largest { // without a branch, which would be guessed wrong
-		largest[i], request = max(other, request), min(other, request)
+	i := len(largest)
+	for largest = append(largest, 0); i > 0 && largest[i-1] < request; i-- {
+		largest[i] = largest[i-1]
 	}
-	if len(largest) < mostCounted {
-		largest = append(largest, request)
-	}
-	return largest
+	largest[i] = request
+	return largest[:min(len(largest), mostCounted)]
 }
 
 func (t *tops) put(dim, c, lane int, x float32) {
