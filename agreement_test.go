@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/world"
+	"example.com/preemption/internal/testkit/world"
 )
 
 // However a question is asked, the answers agree: in random clusters that change, with
-// filters, hooks, statuses and policies of all kinds. internal/twins and internal/properties
+// filters, hooks, statuses and policies of all kinds. internal/suites/twins and internal/suites/properties
 // ask much more, and hold answers against definitions; this is the share of the root's own
 // tests.
 func TestAllWaysAgree(t *testing.T) {

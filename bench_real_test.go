@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/golden"
-	"example.com/preemption/internal/population"
-	"example.com/preemption/internal/replay"
+	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/population"
+	"example.com/preemption/internal/testkit/replay"
 	"example.com/preemption/internal/trace"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // shuns is a monotone filter that refuses to share a node with certain pods, and

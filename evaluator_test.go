@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/world"
+	"example.com/preemption/internal/testkit/world"
 )
 
 // onePod is a filter that allows one pod a node; hooks are called first and may

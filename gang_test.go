@@ -17,7 +17,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/score"
-	"example.com/preemption/internal/world"
+	"example.com/preemption/internal/testkit/world"
 )
 
 type failer interface {

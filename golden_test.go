@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/exampletest"
-	"example.com/preemption/internal/golden"
-	"example.com/preemption/internal/replay"
-	"example.com/preemption/internal/scenario"
-	"example.com/preemption/internal/world"
+	"example.com/preemption/internal/testkit/exampletest"
+	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/replay"
+	"example.com/preemption/internal/testkit/scenario"
+	"example.com/preemption/internal/testkit/world"
 )
 
 // TestGolden replays what real kube-scheduler releases answered, recorded in
@@ -67,7 +67,7 @@ func replays(t *testing.T, c *golden.Case, release string, want golden.Answer) b
 }
 
 // TestScenarios runs testdata/scenarios: one behaviour a file, in the language
-// that internal/scenario documents.
+// that internal/testkit/scenario documents.
 func TestScenarios(t *testing.T) {
 	files, err := filepath.Glob("testdata/scenarios/*.txt")
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/replay"
+	"example.com/preemption/internal/testkit/replay"
 	"github.com/google/go-cmp/cmp"
 )
 

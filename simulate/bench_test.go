@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/replay"
-	"example.com/preemption/internal/workload"
+	"example.com/preemption/internal/testkit/replay"
+	"example.com/preemption/internal/testkit/workload"
 )
 
 // BenchmarkSimulate plays so many events of a full cluster, the making of the

@@ -4,7 +4,7 @@ import (
 	policy "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // Budgets returns the budgets of a case in case order.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 	"example.com/preemption/preemptiontest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 func TestKnownAnswers(t *testing.T) {

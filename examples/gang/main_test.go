@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // ticking is run with a clock that moves by d whenever it is asked.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // tick returns a clock that moves by d whenever it is asked.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 	"example.com/preemption/simulate"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"example.com/preemption/internal/exampletest"
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // TestEffort writes down how many steps the search takes on nodes as full as they come: bounds

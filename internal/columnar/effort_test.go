@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/best"
-	"example.com/preemption/internal/exampletest"
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // TestEffort writes down what searches look at. The answers are the same with a bound that says

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"example.com/preemption/internal/exampletest"
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // A search that remembers answers as one that does not, whatever happens to the table

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.com/preemption/internal/exampletest"
+	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // TestEffort writes down how many steps searches need. The answers are the same with a bound

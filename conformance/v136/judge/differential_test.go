@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"example.com/preemption/internal/conformance"
+	"example.com/preemption/internal/testkit/conformance"
 )
 
 var cases = flag.Int("cases", 5000, "how many generated `cases` the library is held against the scheduler on")

@@ -13,8 +13,8 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // Release is the release whose answers the package gives.

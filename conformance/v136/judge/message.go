@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // message returns the text that the FailedScheduling event has when the

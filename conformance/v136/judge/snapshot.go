@@ -7,7 +7,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption/conformance/objects"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // fill brings the cluster of c into the snapshot by way of the scheduler's

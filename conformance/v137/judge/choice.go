@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // ties is how often the scheduler is asked to choose between two nodes before

@@ -14,9 +14,9 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/golden"
-	"example.com/preemption/internal/replay"
-	"example.com/preemption/internal/workload"
+	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/replay"
+	"example.com/preemption/internal/testkit/workload"
 )
 
 // BenchmarkGangSideBySide lets the scheduler and the library preempt for the same

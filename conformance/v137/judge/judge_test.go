@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"testing"
 
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 const recorded = "../../../testdata/golden"

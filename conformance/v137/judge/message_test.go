@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // TestMessage holds the messages against the texts that a running scheduler

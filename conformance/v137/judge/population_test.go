@@ -4,8 +4,8 @@ import (
 	"flag"
 	"testing"
 
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/population"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/population"
 )
 
 var (

@@ -20,7 +20,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/metrics"
 
 	"example.com/preemption/conformance/objects"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // wanted are the plugins of the default profile that take part: those that

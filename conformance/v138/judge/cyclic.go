@@ -3,8 +3,8 @@ package judge
 import (
 	"fmt"
 
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // errEndless stands for a scheduler that never answers. Looking for victims, it

@@ -10,8 +10,8 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/helper"
 
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // ownParent is the smallest case in which the scheduler never answers: one node,

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/generate"
-	"example.com/preemption/internal/golden"
-	"example.com/preemption/internal/replay"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/generate"
+	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/replay"
 )
 
 var gangs = flag.Int("gangs", 1000, "how many generated `cases` of preempting groups the library is held against the scheduler on")

@@ -17,7 +17,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption/conformance/objects"
-	"example.com/preemption/internal/golden"
+	"example.com/preemption/internal/testkit/golden"
 )
 
 // Place returns the scheduler's answer to a case whose preemptor is a group, where the

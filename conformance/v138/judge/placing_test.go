@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/conformance"
-	"example.com/preemption/internal/generate"
-	"example.com/preemption/internal/golden"
-	"example.com/preemption/internal/replay"
+	"example.com/preemption/internal/testkit/conformance"
+	"example.com/preemption/internal/testkit/generate"
+	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/replay"
 )
 
 var placings = flag.Int("placings", 1000, "how many generated `cases` of preempting groups the library and the scheduler look for places for")

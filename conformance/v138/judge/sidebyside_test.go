@@ -15,9 +15,9 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/conformance/objects"
-	"example.com/preemption/internal/golden"
-	"example.com/preemption/internal/replay"
-	"example.com/preemption/internal/workload"
+	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/replay"
+	"example.com/preemption/internal/testkit/workload"
 )
 
 // BenchmarkSideBySide lets the scheduler and the library decide on the same

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.com/preemption/internal/scenario"
+	"example.com/preemption/internal/testkit/scenario"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"

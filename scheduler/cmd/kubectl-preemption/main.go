@@ -11,7 +11,7 @@ import (
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // for clusters of cloud providers
 	"k8s.io/klog/v2"
 
-	"example.com/preemption/scheduler/internal/command"
+	"example.com/preemption/scheduler/internal/kubectl/command"
 )
 
 func main() {

@@ -10,7 +10,7 @@ import (
 	"os"
 
 	"example.com/preemption/conformance/v136/judge"
-	"example.com/preemption/internal/conformance"
+	"example.com/preemption/internal/testkit/conformance"
 )
 
 func main() {

@@ -12,7 +12,7 @@ import (
 	"os"
 
 	"example.com/preemption/conformance/v137/judge"
-	"example.com/preemption/internal/conformance"
+	"example.com/preemption/internal/testkit/conformance"
 )
 
 func main() {
