@@ -27,7 +27,7 @@ const script = "../../../cmd/kubectl-preemption/package"
 // not be: a build with C, or paths of this machine in it.
 const compiler = `#!/usr/bin/env bash
 set -eu
-[[ $CGO_ENABLED == 0 && $* == *" -trimpath "* && $* == *"internal/command.Version=v1.2.3"* ]] || { echo "go $*" >&2; exit 1; }
+[[ $CGO_ENABLED == 0 && $* == *" -trimpath "* && $* == *"internal/kubectl/command.Version=v1.2.3"* ]] || { echo "go $*" >&2; exit 1; }
 while [[ $1 != -o ]]; do shift; done
 printf 'for %s/%s' "$GOOS" "$GOARCH" >"$2"
 chmod 755 "$2"
