@@ -5,10 +5,10 @@ go 1.26.0
 require (
 	example.com/preemption v0.0.0
 	github.com/google/go-cmp v0.7.0
-	k8s.io/api v0.37.2
-	k8s.io/apimachinery v0.37.2
-	k8s.io/client-go v0.37.2
-	k8s.io/component-helpers v0.37.2
+	k8s.io/api v0.37.3
+	k8s.io/apimachinery v0.37.3
+	k8s.io/client-go v0.37.3
+	k8s.io/component-helpers v0.37.3
 	pgregory.net/rapid v1.3.0
 )
 
