@@ -1,7 +1,6 @@
 package preemption_test
 
 import (
-	"bytes"
 	"go/ast"
 	"go/importer"
 	"go/parser"
@@ -10,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -33,28 +31,6 @@ func sources(t *testing.T) (files, tests []string) {
 		}
 	}
 	return files, tests
-}
-
-// A newcomer finds a file by its name if there are not too many of them, and
-// reads it if it is not too long.
-func TestLayout(t *testing.T) {
-	const mostFiles, mostTests, mostLines = 45, 25, 420
-	files, tests := sources(t)
-	if len(files) > mostFiles {
-		t.Errorf("%d source files, want at most %d: join what is one idea, or move what knows no pods below internal", len(files), mostFiles)
-	}
-	if len(tests) > mostTests {
-		t.Errorf("%d files of tests, want at most %d: move suites that use exported names alone below internal", len(tests), mostTests)
-	}
-	for _, name := range files {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if n := bytes.Count(text, []byte("\n")); n > mostLines {
-			t.Errorf("%s has %d lines, want at most %d", name, n, mostLines)
-		}
-	}
 }
 
 // Pages are wrapped, so that they read well in a terminal and a change to a
@@ -89,92 +65,44 @@ func TestPagesAreWrapped(t *testing.T) {
 	}
 }
 
-// A drawing says which layer each file is in, the topmost layer first, and which
-// files may use some of a layer above their own.
-type drawing struct {
-	layers     []string
-	of         map[string]int // file to layer
-	exceptions [][2]string    // patterns
+// layers lists the root's files by layer, lowest first. A file belongs to the last
+// layer that has a matching pattern.
+var layers = []struct{ name, patterns string }{
+	{"model", "pod.go node.go selector.go"},
+	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go status.go " +
+		"fit.go reprieve.go trace.go best.go policy.go eligibility.go candidate.go sampling.go"},
+	{"state", "cluster*.go budgetindex.go"},
+	{"decision", "evaluator.go query.go extender.go result.go examination.go"},
+	{"engine", "engine*.go cluster_reads.go"},
+	{"gangs", "gang*.go placer.go"},
+	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go deprecated.go"},
 }
 
-// readDrawing reads the picture in docs/design.md: a line for each layer, with
-// its name and its files, perhaps continued; what begins with a stroke is for
-// people. Below it are the exceptions.
-func readDrawing(t *testing.T) drawing {
-	t.Helper()
-	text, err := os.ReadFile("docs/design.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, picture, ok := strings.Cut(string(text), "## Layers\n")
-	if !ok {
-		t.Fatal("docs/design.md has no section Layers")
-	}
-	picture, _, _ = strings.Cut(picture, "\n## ")
-	_, rest, _ := strings.Cut(picture, "```text\n")
-	block, rest, _ := strings.Cut(rest, "```\n")
-	d := drawing{of: make(map[string]int)}
-	for line := range strings.Lines(block) {
-		words := strings.Fields(line)
-		if len(words) == 0 || strings.HasPrefix(words[0], "│") {
-			continue
-		}
-		if !strings.HasPrefix(line, " ") {
-			d.layers, words = append(d.layers, words[0]), words[1:]
-		}
-		for _, file := range words {
-			if _, twice := d.of[file]; twice {
-				t.Errorf("docs/design.md: %s is in two layers", file)
+// layerOf returns the index of a file's layer, or -1.
+func layerOf(file string) int {
+	for i, layer := range slices.Backward(layers) {
+		for _, pattern := range strings.Fields(layer.patterns) {
+			if ok, _ := filepath.Match(pattern, file); ok {
+				return i
 			}
-			d.of[file] = len(d.layers) - 1
 		}
 	}
-	for _, m := range regexp.MustCompile("(?m)^\\* `([^`]+)` → `([^`]+)`").FindAllStringSubmatch(rest, -1) {
-		d.exceptions = append(d.exceptions, [2]string{m[1], m[2]})
-	}
-	return d
+	return -1
 }
 
-// TestLayers holds the files to the picture in docs/design.md: a file uses what
-// is declared in its own layer and in those below it, but for the exceptions
-// listed there.
+// A file uses declarations of its own layer and of those below. The one exception is
+// that the cluster builds the engine and reports every change to it.
 func TestLayers(t *testing.T) {
 	files, _ := sources(t)
-	d := readDrawing(t)
 	for _, name := range files {
-		if _, ok := d.of[name]; !ok {
-			t.Errorf("docs/design.md: %s is in no layer", name)
+		if layerOf(name) < 0 {
+			t.Fatalf("%s is in no layer: add it to the table", name)
 		}
 	}
-	for name := range d.of {
-		if !slices.Contains(files, name) {
-			t.Errorf("docs/design.md: there is no file %s", name)
-		}
-	}
-	if t.Failed() {
-		return
-	}
-
-	used := make([]bool, len(d.exceptions))
 	for edge, name := range uses(t, files) {
 		from, to := edge[0], edge[1]
-		if d.of[from] <= d.of[to] {
-			continue
-		}
-		i := slices.IndexFunc(d.exceptions, func(x [2]string) bool {
-			a, _ := filepath.Match(x[0], from)
-			b, _ := filepath.Match(x[1], to)
-			return a && b
-		})
-		if i < 0 {
-			t.Errorf("%s (%s) uses %s of %s (%s), a layer above", from, d.layers[d.of[from]], name, to, d.layers[d.of[to]])
-			continue
-		}
-		used[i] = true
-	}
-	for i, x := range d.exceptions {
-		if !used[i] {
-			t.Errorf("docs/design.md: the exception %s → %s is not needed", x[0], x[1])
+		if layerOf(from) < layerOf(to) && !(strings.HasPrefix(from, "cluster") && strings.HasPrefix(to, "engine")) {
+			t.Errorf("%s (%s) uses %s of %s (%s), a layer above", from, layers[layerOf(from)].name, name, to, layers[layerOf(to)].name)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"time"
 
 	"example.com/preemption/internal/best"
 )
@@ -89,55 +88,7 @@ func (o Order) same(as Order) bool {
 	return reflect.ValueOf(o.Compare).Pointer() == reflect.ValueOf(as.Compare).Pointer()
 }
 
-// Ready-made answers for [Evaluator.Eligible], [Evaluator.Accept] and
-// [Evaluator.Orders].
-
-// EligibleIfAll returns an Eligible that accepts a victim if all of these do.
-func EligibleIfAll(accept ...func(preemptor *Pod, v *Victim, n *Node) bool) func(*Pod, *Victim, *Node) bool {
-	return func(preemptor *Pod, v *Victim, n *Node) bool {
-		for _, f := range accept {
-			if !f(preemptor, v, n) {
-				return false
-			}
-		}
-		return true
-	}
-}
-
-// MinRunTime returns an Eligible that spares victims with a pod that, at the time
-// now, has run for less than so long, so that each gets some work done. Pods
-// that have not started lose nothing and are not spared for it.
-func MinRunTime(now time.Time, atLeast time.Duration) func(*Pod, *Victim, *Node) bool {
-	return func(_ *Pod, v *Victim, _ *Node) bool {
-		for _, p := range v.Pods {
-			if !p.Start.IsZero() && now.Sub(p.Start) < atLeast {
-				return false
-			}
-		}
-		return true
-	}
-}
-
-// PriorityGap returns an Eligible that spares victims whose effective priority is
-// less than so much below the preemptor's.
-func PriorityGap(atLeast int32) func(*Pod, *Victim, *Node) bool {
-	return func(preemptor *Pod, v *Victim, _ *Node) bool {
-		return int64(preemptor.Priority)-int64(v.Priority) >= int64(atLeast)
-	}
-}
-
-// SpareSelected returns an Eligible that spares victims with a pod that the
-// selector matches. A nil or invalid selector matches none.
-func SpareSelected(s *Selector) func(*Pod, *Victim, *Node) bool {
-	return func(_ *Pod, v *Victim, _ *Node) bool {
-		for _, p := range v.Pods {
-			if s.Matches(p.Labels) {
-				return false
-			}
-		}
-		return true
-	}
-}
+// Ready-made answers for [Evaluator.Accept] and [Evaluator.Orders].
 
 // FewestToDelete prefers the candidate with the fewest pods still to delete: where
 // victims are on their way out already, no other has to go.

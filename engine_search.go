@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
 )
 
 // preemptFast decides by the engine, which changes no answer: twins in the tests decide by
@@ -379,4 +381,153 @@ func (f *fastSearch) spares(node int, ref int32) bool {
 	f.refs = append(f.refs[:0], ref)
 	v := f.cluster.victims(f.cluster.nodes[node], f.refs)[0]
 	return !v.affected(func(n *Node) bool { return f.Eligible(f.preemptor, v, n) })
+}
+
+// recallRefusals begins with the nodes that are known to refuse the preemptor.
+func (f *fastSearch) recallRefusals() {
+	f.search.Refused = f.search.Refused[:0]
+	for i := range f.sorted.rules {
+		if kept := f.sorted.rules[i].kept; kept != nil {
+			nodes, asked := f.cluster.nodes, kept.asked(f.preemptor)
+			refuses := func(i int) bool { return kept.refuses(asked, nodes[i]) }
+			f.search.Refused.Add(f.cluster.engine.refusals.Of(columnar.Question{Filter: kept, Asked: asked}, len(nodes), refuses))
+		}
+	}
+}
+
+// refuses reports whether the node does not take the preemptor whatever pods are on it,
+// and sees to it that the node does not come up again.
+func (f *fastSearch) refuses(s *nodeSlot) bool {
+	refuses := f.search.Refused.Has(s.index) || f.ruledOut(s)
+	if refuses && !f.failed {
+		f.search.Refused.Set(s.index, true)
+	}
+	return refuses
+}
+
+// ruledOut asks what looks at the node alone. Rules of the library come first, since they
+// cost the least.
+func (f *fastSearch) ruledOut(s *nodeSlot) bool {
+	for i := range f.sorted.rules {
+		if rule := &f.sorted.rules[i]; rule.kept == nil && rule.answer(f.preemptor, s.node).Code != Fits {
+			return true
+		}
+	}
+	for _, d := range f.beyond {
+		if d.amount > s.node.Allocatable[d.name] {
+			return true
+		}
+	}
+	for _, x := range f.ownOnNode {
+		f.filterRuns++
+		status, err := x.NodeStatus(s.node)
+		if err != nil {
+			f.fail(&StepError{Step: "begin", Node: s.node.Name, Err: err})
+		}
+		if err != nil || !status.Fits() {
+			return true
+		}
+	}
+	return false
+}
+
+// codeAsIs is the code of the status of a node with every pod in place.
+func (f *fastSearch) codeAsIs(s *nodeSlot) Code {
+	if known := f.status(s.index); known != unknownStatus {
+		return Code(known)
+	}
+	status, err := f.statusAsIs(s)
+	if err != nil {
+		f.fail(err)
+	}
+	return status.Code
+}
+
+// statusAsIs asks all filters, the built-in ones among them: which of several refusals
+// is the status goes by their order.
+func (f *fastSearch) statusAsIs(s *nodeSlot) (Status, error) {
+	run, err := f.beginOn(s)
+	if err != nil {
+		return Status{}, err
+	}
+	test := f.testOn(s.node, run, &f.filterRuns)
+	return test.fits()
+}
+
+// beginOn returns a dry run of all filters. Few decisions need one, so the filters are
+// prepared when the first does.
+func (f *fastSearch) beginOn(s *nodeSlot) (DryRun, error) {
+	if f.prepared == nil {
+		prepared, err := prepare(f.query.filters(), f.preemptor, f.cluster)
+		if err != nil {
+			return nil, err
+		}
+		f.prepared = prepared
+	}
+	return f.prepared.Begin(s.node)
+}
+
+// selectHard selects the victims on a node whose search for the best had to end
+// early. It asks as Examine does, so that both find the same.
+func (f *fastSearch) selectHard(node int) (found score.Score, goes func(ref int32) bool, ok bool) {
+	slot := f.cluster.slots[node]
+	run, err := f.beginOn(slot)
+	if err != nil {
+		f.fail(err)
+		return found, nil, false
+	}
+	s, err := f.selectOn(slot, run, nil, &f.filterRuns)
+	if err != nil {
+		f.fail(err)
+		return found, nil, false
+	}
+
+	// The search goes by residents, the selection by victims: the first pod tells which
+	// is which.
+	f.inexact = f.inexact || !s.Exact
+	k := Candidate{Victims: s.Victims, Violations: s.Violations}
+	goes = func(ref int32) bool {
+		first := f.cluster.victims(slot.node, []int32{ref})[0].Pods[0]
+		return slices.ContainsFunc(s.Victims, func(v *Victim) bool { return v.Pods[0] == first })
+	}
+	return k.score(), goes, len(s.Victims) > 0
+}
+
+// candidate puts together what it takes to clear the node, from what the search left of
+// its last best.
+func (f *fastSearch) candidate(node int, found score.Score) *Candidate {
+	c := f.cluster
+	f.refs = c.engine.table.Evicted(node, &f.scratch, f.refs[:0])
+	return &Candidate{Node: c.nodes[node], Victims: c.victims(c.nodes[node], f.refs), Violations: int(found.Violations)}
+}
+
+// victims makes victims of residents of a node. Plain pods share three pieces of
+// memory, whose sizes are known, so that what points into them stays.
+func (c *Cluster) victims(n *Node, refs []int32) []*Victim {
+	victims := make([]*Victim, 0, len(refs))
+	plain := make([]Victim, 0, len(refs))
+	pods := make([]*Pod, 0, len(refs))
+	on := []*Node{n}
+	for _, ref := range refs {
+		if ref < 0 {
+			victims = append(victims, c.victimIn(c.engine.units[^ref]))
+			continue
+		}
+		p := c.pods.at(ref).pod
+		pods = append(pods, p)
+		plain = append(plain, Victim{Priority: p.Priority, Pods: pods[len(pods)-1 : len(pods) : len(pods)], Nodes: on})
+		victims = append(victims, &plain[len(plain)-1])
+	}
+	return victims
+}
+
+// policy returns what the engine has to know of the evaluator's policies and orders.
+// ok is false if it cannot follow the orders.
+func (e *Evaluator) policy() (p columnar.Policy, ok bool) {
+	order, ok := criteria(e.Orders)
+	if !slices.Equal(order, best.Default) {
+		p.Order = order
+	}
+	p.Best, p.Exact, p.Respect = e.Victims == VictimsBest, e.Budgets == BudgetsExact, e.Budgets == BudgetsRespected
+	return p, ok
 }
