@@ -15,6 +15,8 @@ const (
 	momentHealthy               // a placed pod becomes healthy
 	momentOutside               // departures and arrivals
 	momentCycle                 // scheduling cycles
+	momentLateEnd               // under World.Lag, a pod without a grace period is gone
+	momentControl               // under World.Lag, controllers react
 )
 
 // An item is something that is going to happen.
@@ -22,8 +24,10 @@ type item struct {
 	at     time.Duration
 	moment moment
 	// What orders the cycles of one instant. Of other things the name tells.
+	round    int // earlier cycles of the same task at this instant
 	priority int32
 	queued   time.Duration
+	serial   int // under World.QueueOrder
 	uid      string
 	name     string
 	void     bool // it has been called off
@@ -34,8 +38,10 @@ func (a *item) before(b *item) bool {
 	return cmp.Or(
 		cmp.Compare(a.at, b.at),
 		cmp.Compare(a.moment, b.moment),
+		cmp.Compare(a.round, b.round),
 		cmp.Compare(b.priority, a.priority),
 		cmp.Compare(a.queued, b.queued),
+		cmp.Compare(a.serial, b.serial),
 		cmp.Compare(a.uid, b.uid),
 		cmp.Compare(a.name, b.name),
 	) < 0

@@ -21,6 +21,11 @@ type budget struct {
 	stale      bool
 	short      bool    // fewer are healthy than its owner wants
 	outages    outages // times at which it was short
+
+	published *preemption.PodDisruptionBudget // what the scheduler sees
+	observed  bool                            // allowed is still that of the start
+	lost      bool                            // a healthy pod, since the last recount
+	broken    *BrokenBudget
 }
 
 // setBudgets takes over the budgets of the cluster and of the world.
@@ -33,6 +38,7 @@ func (s *Simulation) setBudgets() error {
 	s.budgets = make(map[string][]*budget)
 	add := func(object *preemption.PodDisruptionBudget, spec *Budget) {
 		b := &budget{spec: spec, object: object, allowed: object.Allowed, disrupted: make(map[string]bool)}
+		b.published, b.observed = object, spec != nil && spec.Observed
 		for _, pod := range object.Disrupted {
 			b.disrupted[pod] = spec == nil
 		}
@@ -68,7 +74,7 @@ func (s *Simulation) setBudgets() error {
 func (s *Simulation) budgetsOver(p *preemption.Pod) []*budget {
 	var over []*budget
 	for _, b := range s.budgets[p.Namespace] {
-		if b.object.Selector != nil && b.object.Selector.Validate() == nil && b.object.Selector.Matches(p.Labels) {
+		if b.object.Selector != nil && b.object.Selector.Matches(p.Labels) && b.object.Selector.Validate() == nil {
 			over = append(over, b)
 		}
 	}
@@ -87,7 +93,7 @@ func (b *budget) count(o *owner, wanted, healthy int) {
 // availability is what the disruption controller would see: a minimum that is a
 // number counts pods, every other limit goes by what the pods' owners want.
 func (b *budget) availability(healthy int) preemption.Availability {
-	expected := b.owned
+	expected := cmp.Or(b.spec.Expected, b.owned)
 	if b.spec.MinAvailable != nil && !b.spec.MinAvailable.Percent {
 		expected = b.all
 	}
@@ -96,6 +102,9 @@ func (b *budget) availability(healthy int) preemption.Availability {
 
 // recountAllowed returns what the budget allows now.
 func (b *budget) recountAllowed() (int32, error) {
+	if b.observed {
+		return b.object.Allowed, nil
+	}
 	return b.availability(b.healthy).DisruptionsAllowed()
 }
 
@@ -125,6 +134,11 @@ func (s *Simulation) recount() error {
 	for _, b := range s.stale {
 		b.stale = false
 		if b.spec == nil {
+			if s.statusLags() {
+				if err := s.publish(b, b.object.Disrupted); err != nil {
+					return err
+				}
+			}
 			continue
 		}
 		allowed, err := b.recountAllowed()
@@ -140,36 +154,73 @@ func (s *Simulation) recount() error {
 		}
 		b.allowed, b.short = allowed, b.healthy < desired
 		s.recounted = append(s.recounted, b)
-		object := *b.object
-		object.Allowed, object.Disrupted = allowed, nil
-		if err := s.cluster.SetBudget(&object); err != nil {
+		if b.short && b.lost {
+			b.breaks().Shortfall = max(b.breaks().Shortfall, desired-b.healthy)
+		}
+		b.lost = false
+		var disrupted []string
+		if b.observed {
+			disrupted = b.object.Disrupted
+		}
+		if err := s.publish(b, disrupted); err != nil {
 			return err
 		}
+	}
+	if len(s.stale) > 0 {
+		s.retryEvictions()
 	}
 	s.stale = s.stale[:0]
 	return nil
 }
 
+// publish shows the scheduler what the budget allows.
+func (s *Simulation) publish(b *budget, disrupted []string) error {
+	object := *b.object
+	object.Allowed, object.Disrupted = b.allowed, disrupted
+	b.published = &object
+	return s.cluster.SetBudget(&object)
+}
+
+func (s *Simulation) statusLags() bool {
+	return s.world.Lag && s.evaluator.Budgets == preemption.BudgetsAsUpstream
+}
+
+func (b *budget) breaks() *BrokenBudget {
+	if b.broken == nil {
+		b.broken = &BrokenBudget{Budget: b.object}
+	}
+	return b.broken
+}
+
 // judge finds out which budgets the eviction of the victims violates, charging
-// each as the eviction API does.
-func (s *Simulation) judge(victims []*life, at int) {
+// each as the eviction API does. It returns the number of violating victims: the one
+// that the scheduler saw, unless its view lags.
+func (s *Simulation) judge(victims []*life, at, seen int) int {
+	violating, taken := 0, make(map[*budget]int32)
 	for _, v := range victims {
+		before := len(s.violations)
 		for _, b := range v.budgets {
-			if b.disrupted[v.pod.Name] {
+			s.touch(b) // the cluster charges it, which a recount takes back
+			if b.disrupted[v.pod.Name] || v.condition&(Unready|Failing|Static) != 0 {
 				continue
 			}
-			if b.allowed < 1 {
+			if taken[b]++; b.allowed < 1 {
 				s.violations = append(s.violations, Violation{At: s.now, Budget: b.object, Victim: v.pod, Preemption: at})
+				broken := b.breaks()
+				broken.Race = broken.Race || s.statusLags() && taken[b] <= b.published.Allowed
 			} else {
 				b.allowed--
 			}
-			if b.spec != nil {
-				s.touch(b) // the cluster charges it, which a recount takes back
-			} else {
+			if b.spec == nil {
 				b.disrupted[v.pod.Name] = true
 			}
 		}
+		violating += min(len(s.violations)-before, 1)
 	}
+	if s.statusLags() {
+		return violating
+	}
+	return seen
 }
 
 // want counts a pod among those that its owner counts on, or no longer.
@@ -188,6 +239,10 @@ func (s *Simulation) setHealth(l *life, healthy bool) {
 	}
 	l.healthy = healthy
 	s.change(l, 0, step(healthy))
+	s.notify(l.workload)
+	for _, b := range l.budgets {
+		b.observed, b.lost = false, b.lost || !healthy
+	}
 }
 
 func step(up bool) int {

@@ -26,7 +26,9 @@
 // sooner than its back-off allows: one second after the first cycle, doubling up
 // to ten.
 //
-// Controllers act at once: a Deployment's pod is re-created as soon as its
+// By default controllers act at once: a Deployment's pod is re-created as soon as its
 // deletion begins, and what a budget allows follows the healthy pods without
-// delay.
+// delay. [World.Workloads] adds the Deployment, StatefulSet, DaemonSet and Job
+// controllers, [World.Lag] the races of a real control plane, and [World.Hooks] state of
+// the caller's own.
 package simulate

@@ -24,6 +24,7 @@ const (
 	Disclaims             // it loses its claim on Node
 	Departs               // it leaves by itself
 	GivesUp               // nothing that could help it will happen any more
+	Deleted               // by its controller or a Deletion, for Reason
 )
 
 // An Event is a line of the time line.
@@ -72,6 +73,11 @@ func (e *Event) text(as naming) string {
 			return "leaves, pending"
 		}
 		return "leaves " + e.Node
+	case Deleted:
+		if e.Node == "" {
+			return "is deleted while pending: " + e.Reason
+		}
+		return fmt.Sprintf("is deleted from %s: %s", e.Node, e.Reason)
 	case GivesUp:
 		return "never runs: " + e.Reason
 	}
@@ -109,6 +115,15 @@ func (r *Report) WriteTimeLine(w io.Writer) error {
 
 // Describe says what happens to the event's pod, as a line of the time line does.
 func (r *Report) Describe(e *Event) string { return e.text(r.naming()) }
+
+// Descriptions returns [Report.Describe] of all events, in time linear in their number.
+func (r *Report) Descriptions() []string {
+	as, texts := r.naming(), make([]string, len(r.Events))
+	for i := range r.Events {
+		texts[i] = r.Events[i].text(as)
+	}
+	return texts
+}
 
 // A naming is how a report calls pods.
 type naming struct{ bare bool } // without their namespace

@@ -40,14 +40,14 @@ func (s *Simulation) gangOf(p *preemption.Pod) *gang {
 // join adds a pending member, and has the gang tried with it.
 func (g *gang) join(s *Simulation, l *life) {
 	if g.task == nil || g.task.done {
-		g.task = &task{priority: g.spec.Priority, queued: s.now, name: g.spec.String(), gang: g}
+		g.task = &task{priority: g.spec.Priority, queued: s.now, serial: s.nextSerial(), name: g.spec.String(), gang: g}
 	}
 	t := g.task
 	t.members = append(t.members, l)
 	l.task = t
 	if t.item == nil {
 		s.asleep = slices.DeleteFunc(s.asleep, func(x *task) bool { return x == t })
-		s.schedule(t, max(s.now, t.last+t.backOff()))
+		s.schedule(t, s.retryAt(t))
 	}
 }
 
@@ -76,7 +76,11 @@ func (s *Simulation) tryGang(t *task) error {
 	for _, l := range t.members {
 		asked.Members = append(asked.Members, s.cluster.Pod(l.pod.Namespace, l.pod.Name))
 	}
-	r, err := s.evaluator.PreemptGroup(s.ctx, s.cluster, asked, s.planner())
+	evaluator := s.configured(asked.Members[0])
+	r, err := evaluator.PreemptGroup(s.ctx, s.cluster, asked, s.planner())
+	if err == nil {
+		err = s.decided(t, Decision{Evaluator: evaluator, Gang: r})
+	}
 	if err != nil {
 		return err
 	}
@@ -135,7 +139,7 @@ func (s *Simulation) preemptFor(t *task, r *preemption.GangResult) error {
 		By: first.pod, Gang: t.gang.spec, Victims: r.Delete, Waiting: r.Terminating, Parent: first.cause, line: first.index,
 	})
 	victims := s.victims(r.Delete)
-	s.judge(victims, at)
+	violations := s.judge(victims, at, r.Violations)
 	if err := s.cluster.CommitGroup(r); err != nil {
 		return err
 	}
@@ -149,7 +153,7 @@ func (s *Simulation) preemptFor(t *task, r *preemption.GangResult) error {
 		released = released || l.node != "" && l.node != n.Name
 		s.move(l, phasePending, n.Name)
 		l.history.waitFor(r.Delete, r.Terminating)
-		s.note(Event{Kind: Preempts, Pod: l.pod, Node: n.Name, Pods: r.Delete, Violations: r.Violations})
+		s.note(Event{Kind: Preempts, Pod: l.pod, Node: n.Name, Pods: r.Delete, Violations: violations})
 	}
 	return s.carryOut(victims, at, r.ClearNominations, released)
 }

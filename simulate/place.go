@@ -13,6 +13,8 @@ func (s *Simulation) choose(e *preemption.Evaluator, l *life, p *preemption.Pod,
 	switch {
 	case first.Name == l.node || l.onlyOn != "":
 		return first, nil
+	case s.world.Hooks.Choose != nil:
+		return s.world.Hooks.Choose(s.cluster, p, e.Fitting(s.ctx, s.cluster, p))
 	case s.world.Placer != nil:
 		return s.ask(p)
 	}

@@ -17,8 +17,11 @@ type line struct {
 	original *preemption.Pod
 	index    int // in Simulation.lines
 	lives    int
-	last     *life // the latest
-	gang     *gang // nil: its pods are scheduled by themselves
+	last     *life       // the latest
+	gang     *gang       // nil: its pods are scheduled by themselves
+	workload *controller // nil: World.Recreate replaces its pods
+	slot     string      // in a StatefulSet or DaemonSet
+	lostTo   int         // the preemption that left it vacant, or none
 	history
 }
 
@@ -32,6 +35,7 @@ type history struct {
 	placed    bool          // a life of it was placed
 	first     time.Duration // when it was first placed
 	departed  bool
+	deleted   string // why a life of it was last deleted
 	evictions []Eviction
 	waitedFor []*preemption.Pod // victims, in the order of their evictions
 }
@@ -84,6 +88,11 @@ type life struct {
 	budgets []*budget
 	owner   *owner // nil without one
 	cause   int    // the preemption that evicted the life before, none if there is none
+
+	successor Recreation // while it terminates
+	condition Condition
+	outdated  bool // of an earlier template of its workload
+	counted   bool // as a failure of its Job
 }
 
 // none is the index of no preemption.
@@ -98,7 +107,8 @@ func (s *Simulation) life(p *preemption.Pod) *life {
 	l := s.begin(s.newLine(p), p)
 	l.phase, l.node = phaseBound, p.NodeName
 	l.wanted = p.Termination == preemption.NotTerminating // and counted, by populate
-	l.healthy = l.wanted
+	l.condition = s.condition(p)
+	l.healthy = l.wanted && l.condition&Unready == 0
 	s.sum += l.fingerprint()
 	return l
 }
@@ -114,6 +124,12 @@ func (s *Simulation) newLine(original *preemption.Pod) *line {
 func (s *Simulation) begin(n *line, p *preemption.Pod) *life {
 	n.lives++
 	l := &life{line: n, number: n.lives, pod: p, cause: none, budgets: s.budgetsOver(p), owner: s.owner(p)}
+	if m := s.membership[nameOf(p)]; m.workload != nil && n.lives == 1 {
+		n.workload, n.slot, l.outdated = m.workload, m.Node, m.Outdated
+		if m.workload.Owner.Kind == "StatefulSet" {
+			n.slot = m.Name
+		}
+	}
 	n.last = l
 	s.lives[nameOf(p)] = l
 	return l

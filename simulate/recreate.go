@@ -28,13 +28,11 @@ func Recreate(original, evicted *preemption.Pod, life int) Recreation {
 	if original.Owner == (preemption.Owner{}) {
 		return Recreation{}
 	}
-	p := *original
-	p.NodeName, p.NominatedNode = "", ""
-	p.Start, p.Termination, p.TerminatesAt = time.Time{}, preemption.NotTerminating, time.Time{}
+	p := pendingCopy(original)
 	if p.UID != "" {
 		p.UID = lifeName(p.UID, life)
 	}
-	r := Recreation{Pod: &p}
+	r := Recreation{Pod: p}
 	switch original.Owner.Kind {
 	case "StatefulSet":
 		r.OnceGone = true
@@ -49,3 +47,10 @@ func Recreate(original, evicted *preemption.Pod, life int) Recreation {
 
 // lifeName cannot be taken by a pod of a real cluster, whose names have no tilde.
 func lifeName(name string, life int) string { return fmt.Sprintf("%s~%d", name, life) }
+
+func pendingCopy(of *preemption.Pod) *preemption.Pod {
+	p := *of
+	p.NodeName, p.NominatedNode = "", ""
+	p.Start, p.Termination, p.TerminatesAt = time.Time{}, preemption.NotTerminating, time.Time{}
+	return &p
+}

@@ -99,6 +99,11 @@ func (s *Simulation) state() string {
 		put("\n")
 	}
 
+	for i, w := range s.workloads {
+		if w.adopted {
+			put("workload %d %d %d %d %d\n", i, w.oldReplicas, w.newReplicas, w.failures, max(w.notBefore-s.now, 0))
+		}
+	}
 	put("by start:")
 	slices.SortStableFunc(lives, func(a, b *life) int { return s.startOf(a).Compare(s.startOf(b)) })
 	for i, l := range lives {

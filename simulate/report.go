@@ -45,8 +45,24 @@ type Report struct {
 	Budgets []BudgetReport
 	// Pairs of pods that evicted each other, those that did it most often first.
 	Pairs []Pair
+	// Broken are the budgets that were violated, or that lost a healthy pod which they
+	// needed for any other reason, by name.
+	Broken []BrokenBudget
+	// Workloads that failed or lack pods, by name.
+	Workloads []WorkloadReport
+	Blocked   []Blocked
+	Refusals  []Refusal
 
 	simulation *Simulation
+}
+
+// A BrokenBudget is a PDB that was not kept.
+type BrokenBudget struct {
+	Budget *preemption.PodDisruptionBudget
+	// Shortfall is the most healthy pods that it lacked, 0 if it is not in World.Budgets.
+	Shortfall int
+	// Race says that a preemptor saw an allowance that another had used; see [World.Lag].
+	Race bool
 }
 
 // A State is where a pod stands at the end.
@@ -72,7 +88,10 @@ type PodReport struct {
 	Lives  int             // how many there were, itself counted
 	State  State
 	Node   string
-	Reason string // why it is pending
+	Reason string // why it is pending, or why its workload does not replace it
+	// Deleted is the reason of the last Deleted event about it, "" if there is none.
+	Deleted  string
+	Workload *Workload // nil if it is no member of one
 	// Arrived is when it first was pending. Placed says that it was placed at some
 	// time, First when for the first time.
 	Arrived time.Duration
@@ -158,7 +177,12 @@ type Cycle struct {
 func (s *Simulation) Report() *Report {
 	r := &Report{
 		End: s.end, At: s.until(), Events: slices.Clone(s.events), Preemptions: slices.Clone(s.preemptions),
-		Violations: slices.Clone(s.violations), simulation: s,
+		Violations: slices.Clone(s.violations), Blocked: s.blocked(), Refusals: slices.Clone(s.refusals), simulation: s,
+	}
+	for _, w := range s.workloads {
+		if w.failure != "" || w.missing > 0 {
+			r.Workloads = append(r.Workloads, WorkloadReport{w.Workload, w.failure != "", max(w.missing, 0), w.reason()})
+		}
 	}
 	for _, n := range s.lines {
 		if n.asked || len(n.evictions) > 0 || n.departed || n.last.phase == phaseGone || n.last.phase == phaseTerminating {
@@ -185,11 +209,15 @@ func (s *Simulation) Report() *Report {
 	})
 	for _, budgets := range s.budgets {
 		for _, b := range budgets {
+			if b.broken != nil {
+				r.Broken = append(r.Broken, *b.broken)
+			}
 			if len(b.outages.list) > 0 {
 				r.Budgets = append(r.Budgets, BudgetReport{b.object, slices.Clone(b.outages.list)})
 			}
 		}
 	}
+	slices.SortFunc(r.Broken, func(a, b BrokenBudget) int { return cmp.Compare(a.Budget.String(), b.Budget.String()) })
 	slices.SortFunc(r.Budgets, func(a, b BudgetReport) int {
 		return cmp.Or(cmp.Compare(a.Budget.Namespace, b.Budget.Namespace), cmp.Compare(a.Budget.Name, b.Budget.Name))
 	})
@@ -207,7 +235,7 @@ func (s *Simulation) until() time.Duration {
 func (s *Simulation) reportOn(n *line) PodReport {
 	l := n.last
 	p := PodReport{
-		Pod: n.original, Now: l.pod, Lives: n.lives, Node: l.node,
+		Pod: n.original, Now: l.pod, Lives: n.lives, Node: l.node, Deleted: n.deleted,
 		Arrived: n.arrived, Placed: n.placed, First: n.first, Waited: n.waited,
 		WaitedFor: slices.Clone(n.waitedFor), Evictions: slices.Clone(n.evictions),
 	}
@@ -225,6 +253,11 @@ func (s *Simulation) reportOn(n *line) PodReport {
 		p.State = Terminating
 	default:
 		p.State, p.Node = Lost, ""
+	}
+	if w := n.workload; w != nil {
+		if p.Workload = w.Workload; !l.active() && (l.wanted || w.failure != "") {
+			p.Reason = w.reason()
+		}
 	}
 	return p
 }

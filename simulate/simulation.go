@@ -3,6 +3,7 @@ package simulate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"example.com/preemption"
@@ -50,6 +51,15 @@ type Simulation struct {
 	// What has changed at this instant.
 	shaken    []*owner
 	recounted []*budget
+
+	workloads  []*controller
+	membership map[name]membership
+	dirty      []*controller // to be synced
+	refused    []*controller // to be synced when a pod is gone
+	reacting   bool          // the controllers are on the agenda
+	requests   []*request
+	refusals   []Refusal
+	serial     int
 
 	events      []Event
 	preemptions []Preemption
@@ -111,11 +121,15 @@ func (s *Simulation) populate() error {
 	if err := s.setBudgets(); err != nil {
 		return err
 	}
+	if err := s.addWorkloads(); err != nil {
+		return err
+	}
 
 	s.room = newRoom(s.cluster)
 	var pending []*preemption.Pod
 	for _, p := range state.Pods {
 		switch {
+		case p.NodeName == "" && s.condition(p)&Held != 0:
 		case p.NodeName == "":
 			s.claims[nameOf(p)] = p.NominatedNode
 			pending = append(pending, s.cluster.Pod(p.Namespace, p.Name))
@@ -126,24 +140,33 @@ func (s *Simulation) populate() error {
 		}
 	}
 
+	if s.world.QueueOrder != nil {
+		slices.SortStableFunc(pending, s.world.QueueOrder)
+	}
 	for _, p := range pending {
 		s.outside(0, p, presentFirst, func() error { return s.arrive(p) })
 	}
 	for _, p := range s.world.Pending {
-		s.outside(0, p, arrivalsThen, func() error { return s.arrive(p) })
+		s.outside(0, p, arrivalsThen, func() error { return s.arriveAdmitted(p) })
 	}
 	for _, g := range s.world.Gangs {
 		for _, p := range g.Members {
-			s.outside(0, p, arrivalsThen, func() error { return s.arrive(p) })
+			s.outside(0, p, arrivalsThen, func() error { return s.arriveAdmitted(p) })
 		}
 	}
 	for _, a := range s.world.Arrivals {
-		s.outside(a.At, a.Pod, arrivalsThen, func() error { return s.arrive(a.Pod) })
+		s.outside(a.At, a.Pod, arrivalsThen, func() error { return s.arriveAdmitted(a.Pod) })
 	}
 	for _, d := range s.world.Departures {
 		gone := &preemption.Pod{Namespace: d.Namespace, Name: d.Name}
 		s.outside(d.At, gone, departuresFirst, func() error { return s.depart(nameOf(gone)) })
 	}
+	if err := s.addDeletions(); err != nil {
+		return err
+	}
+	// What controllers do about the start precedes the first cycle.
+	s.reacting = true
+	s.agenda.add(&item{moment: momentOutside, priority: controllersLast, do: s.react})
 	return s.recount()
 }
 
@@ -151,6 +174,7 @@ func (s *Simulation) populate() error {
 // come under the name of one that leaves. What the cluster has at the start was there
 // before, and may leave at once.
 const (
+	controllersLast = -1
 	arrivalsThen    = 0
 	departuresFirst = 1
 	presentFirst    = 2
@@ -159,7 +183,7 @@ const (
 // outside schedules an arrival or a departure.
 func (s *Simulation) outside(at time.Duration, p *preemption.Pod, rank int32, do func() error) {
 	s.external++
-	s.agenda.add(&item{at: at, moment: momentOutside, priority: rank, uid: p.Namespace, name: p.Name, do: func() error {
+	s.agenda.add(&item{at: at, moment: momentOutside, priority: rank, serial: s.nextSerial(), uid: p.Namespace, name: p.Name, do: func() error {
 		s.external--
 		return do()
 	}})
@@ -170,10 +194,16 @@ func (s *Simulation) countBound(p *preemption.Pod) {
 	if g := s.gangOf(p); g != nil {
 		g.bound++
 	}
-	o := s.owner(p)
-	o.count(1, 1)
+	o, condition, healthy := s.owner(p), s.condition(p), 1
+	if condition&Unready != 0 {
+		healthy = 0
+	}
+	o.count(1, healthy)
 	for _, b := range s.budgetsOver(p) {
-		b.count(o, 1, 1)
+		b.count(o, 1, healthy)
+	}
+	if condition&Failing != 0 {
+		s.setHealth(s.life(p), false)
 	}
 }
 
@@ -186,6 +216,14 @@ func (s *Simulation) terminating(p *preemption.Pod) {
 	}
 	l := s.life(p)
 	s.move(l, phaseTerminating, p.NodeName)
+	if w := l.workload; w != nil {
+		if w.slotted() || w.Job.AwaitTermination {
+			s.want(l, true)
+			s.vacate(l, none)
+		}
+		s.terminate(l, left, Recreation{}, none)
+		return
+	}
 	r := s.world.Recreate(p, p, 2)
 	if !r.OnceGone {
 		r.Pod = nil
@@ -231,7 +269,22 @@ func (s *Simulation) step() error {
 	if err := s.agenda.next().do(); err != nil {
 		return err
 	}
+	switch {
+	case !s.reacting && !s.world.Lag:
+		return s.runControllers()
+	case !s.reacting && len(s.dirty)+len(s.stale) > 0:
+		s.reacting = true
+		s.agenda.add(&item{at: s.now, moment: momentControl, do: s.react})
+	}
+	if s.statusLags() {
+		return nil
+	}
 	return s.recount()
+}
+
+func (s *Simulation) react() error {
+	s.reacting = false
+	return s.runControllers()
 }
 
 // Now returns the time of what happened last.
@@ -254,149 +307,3 @@ func (s *Simulation) settle() {
 
 // clock returns the time on the pods' own clock.
 func (s *Simulation) clock() time.Time { return s.world.Now.Add(s.now) }
-
-// arrive creates a pod from outside. One that is listed twice arrives once.
-func (s *Simulation) arrive(p *preemption.Pod) error {
-	if l := s.lives[nameOf(p)]; l != nil && l.pod == p {
-		return nil
-	}
-	switch have := s.cluster.Pod(p.Namespace, p.Name); {
-	case have == nil:
-		if err := s.cluster.AddPod(p); err != nil {
-			return err
-		}
-	case have != p || s.now != 0: // those of the cluster arrive at the start
-		return fmt.Errorf("pod %s arrives, but there already is a pod of that name", p)
-	}
-	l := s.begin(s.newLine(p), p)
-	s.want(l, true)
-	s.note(Event{Kind: Arrives, Pod: p})
-	s.enqueue(l)
-	return nil
-}
-
-// create adds the next life of a line.
-func (s *Simulation) create(n *line, r Recreation, cause int) error {
-	if err := s.cluster.AddPod(r.Pod); err != nil {
-		return fmt.Errorf("%s is re-created: %w", n.original, err)
-	}
-	l := s.begin(n, r.Pod)
-	l.onlyOn, l.cause = r.OnlyOn, cause
-	s.want(l, true)
-	s.note(Event{Kind: Recreated, Pod: r.Pod, Of: n.original})
-	s.enqueue(l)
-	return nil
-}
-
-// bind puts a pod on a node.
-func (s *Simulation) bind(l *life, node string) error {
-	p := *s.cluster.Pod(l.pod.Namespace, l.pod.Name)
-	p.NodeName, p.NominatedNode, p.Start = node, "", s.clock()
-	if err := s.cluster.UpdatePod(&p); err != nil {
-		return err
-	}
-	released := l.node != "" && l.node != node
-	s.move(l, phaseBound, node)
-	s.room[s.cluster.Node(node)].add(&p, 1)
-	if l.gang != nil {
-		l.gang.bound++
-	}
-	l.task = nil
-	l.history.place(s.now)
-	s.note(Event{Kind: Placed, Pod: l.pod, Node: node})
-	if released || s.evaluator.Filters != nil {
-		s.wake() // its claim on another node is gone, or a filter may like the new neighbour
-	}
-
-	delay := time.Duration(0)
-	if s.world.Healthy != nil {
-		delay = s.world.Healthy(&p)
-	}
-	if delay <= 0 {
-		s.setHealth(l, true)
-		return nil
-	}
-	l.end = &item{at: s.now + delay, moment: momentHealthy, name: l.pod.String(), do: func() error {
-		l.end = nil
-		s.note(Event{Kind: Healthy, Pod: l.pod, Node: l.node})
-		s.setHealth(l, true)
-		return nil
-	}}
-	s.agenda.add(l.end)
-	return nil
-}
-
-// terminate lets a pod go when its grace period is over, and creates what comes
-// only then.
-func (s *Simulation) terminate(l *life, grace time.Duration, r Recreation, cause int) {
-	l.end = &item{at: s.now + max(grace, 0), moment: momentEnd, name: l.pod.String(), do: func() error {
-		if err := s.remove(l); err != nil {
-			return err
-		}
-		s.note(Event{Kind: Gone, Pod: l.pod, Node: l.node})
-		if r.Pod == nil || !r.OnceGone || l.departed {
-			return nil
-		}
-		s.want(l, false) // its place is taken by the next
-		return s.create(l.line, r, cause)
-	}}
-	s.agenda.add(l.end)
-}
-
-// remove takes a pod out of the cluster.
-func (s *Simulation) remove(l *life) error {
-	if l.phase != phasePending {
-		s.room[s.cluster.Node(l.node)].add(l.pod, -1)
-	}
-	if err := s.cluster.RemovePod(l.pod.Namespace, l.pod.Name); err != nil {
-		return err
-	}
-	held := l.node != ""
-	s.move(l, phaseGone, l.node)
-	delete(s.lives, nameOf(l.pod))
-	if held {
-		s.wake()
-	}
-	return nil
-}
-
-// depart ends a line: its pod goes at once, pending or bound, and no other comes.
-// One that terminates already does so.
-func (s *Simulation) depart(n name) error {
-	of := s.byName[n]
-	if of == nil {
-		p := s.cluster.Pod(n.namespace, n.name)
-		if p == nil {
-			return nil // there is no such pod, or it was evicted for good
-		}
-		of = s.life(p).line
-	}
-	if of.departed {
-		return nil
-	}
-	of.departed = true
-	l := of.last
-	s.want(l, false)
-	if l.phase == phaseTerminating || l.phase == phaseGone {
-		return nil
-	}
-	s.dequeue(l)
-	s.leave(l)
-	from := ""
-	if l.phase == phaseBound {
-		from = l.node
-	}
-	s.note(Event{Kind: Departs, Pod: l.pod, Node: from})
-	return s.remove(l)
-}
-
-// leave takes a pod out of all counts but that of what its owner wants.
-func (s *Simulation) leave(l *life) {
-	if l.end != nil {
-		l.end.void, l.end = true, nil
-	}
-	if l.phase == phaseBound && l.gang != nil {
-		l.gang.bound--
-	}
-	s.setHealth(l, false)
-}

@@ -13,6 +13,7 @@ import (
 type task struct {
 	priority int32
 	queued   time.Duration
+	serial   int
 	uid      string
 	name     string
 	members  []*life // one of a pod; of a gang in no order
@@ -20,6 +21,7 @@ type task struct {
 
 	attempts int           // cycles so far
 	last     time.Duration // time of the last one
+	round    int           // cycles at that time
 	item     *item         // on the agenda
 	done     bool
 	reason   string // why it waits, noted once
@@ -45,7 +47,7 @@ func (s *Simulation) enqueue(l *life) {
 		l.gang.join(s, l)
 		return
 	}
-	l.task = &task{priority: l.pod.Priority, queued: s.now, uid: l.pod.UID, name: l.pod.String(), members: []*life{l}}
+	l.task = &task{priority: l.pod.Priority, queued: s.now, serial: s.nextSerial(), uid: l.pod.UID, name: l.pod.String(), members: []*life{l}}
 	s.schedule(l.task, s.now)
 }
 
@@ -61,17 +63,41 @@ func (s *Simulation) nominationOf(p *preemption.Pod) string {
 // schedule puts a task on the agenda.
 func (s *Simulation) schedule(t *task, at time.Duration) {
 	t.item = &item{
-		at: at, moment: momentCycle, priority: t.priority, queued: t.queued, uid: t.uid, name: t.name,
+		at: at, moment: momentCycle, priority: t.priority, queued: t.queued, serial: t.serial, uid: t.uid, name: t.name,
 		do: func() error { return s.cycle(t) },
 	}
+	if at == t.last {
+		t.item.round = t.round
+	}
 	s.agenda.add(t.item)
+}
+
+func (s *Simulation) nextSerial() int {
+	if s.world.QueueOrder != nil {
+		s.serial++
+	}
+	return s.serial
+}
+
+// retryAt returns when a task that is woken now gets its next cycle.
+func (s *Simulation) retryAt(t *task) time.Duration {
+	// Time has to pass even if pods without a grace period evict each other for ever.
+	const maxRounds, maxLives = 100, 3
+	spinning := t.last == s.now && (t.round >= maxRounds || slices.ContainsFunc(t.members, func(l *life) bool { return l.number > maxLives }))
+	if s.world.SkipBackOff && !spinning {
+		return s.now
+	}
+	return max(s.now, t.last+t.backOff())
 }
 
 // cycle tries to schedule a task. What stays pending sleeps.
 func (s *Simulation) cycle(t *task) error {
 	t.item = nil
 	t.attempts++
-	t.last = s.now
+	if t.last != s.now {
+		t.last, t.round = s.now, 0
+	}
+	t.round++
 	var err error
 	if t.gang != nil {
 		err = s.tryGang(t)
@@ -90,7 +116,7 @@ func (s *Simulation) cycle(t *task) error {
 func (s *Simulation) wake() {
 	for _, t := range s.asleep {
 		if !t.done {
-			s.schedule(t, max(s.now, t.last+t.backOff()))
+			s.schedule(t, s.retryAt(t))
 		}
 	}
 	clear(s.asleep)
@@ -135,6 +161,9 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 	p := s.cluster.Pod(l.pod.Namespace, l.pod.Name)
 	evaluator := s.evaluatorFor(l)
 	r, err := evaluator.Preempt(s.ctx, s.cluster, p)
+	if err == nil {
+		err = s.decided(t, Decision{Evaluator: evaluator, Result: r})
+	}
 	if err != nil {
 		return err
 	}
@@ -163,7 +192,7 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 // evaluatorFor returns the evaluator for a pod. To a pod that only one node may
 // take the others are hopeless.
 func (s *Simulation) evaluatorFor(l *life) preemption.Evaluator {
-	e := s.evaluator
+	e := s.configured(l.pod)
 	if l.onlyOn == "" {
 		return e
 	}

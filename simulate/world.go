@@ -52,6 +52,28 @@ type World struct {
 	// Horizon is when the simulation ends if nothing else ends it. Zero is
 	// [DefaultHorizon].
 	Horizon time.Duration
+
+	// Workloads have controllers that scale them, roll them out and replace their pods.
+	// Recreate is not asked about their members.
+	Workloads []*Workload
+	// Deletions happen at their times.
+	Deletions []Deletion
+	// Condition tells which pods of the cluster are unready, stuck and so on. Nil is none.
+	Condition func(p *preemption.Pod) Condition
+	// Lag makes the scheduler faster than all else, as it is in a burst: workloads, PDB
+	// statuses and kubelets react only once its queue is empty. Preemptors that arrive
+	// together then see the same allowance of a PDB, unless the policy is BudgetsExact or
+	// BudgetsRespected.
+	Lag bool
+	// SkipBackOff retries a pod as soon as the scheduler is idle, as Kubernetes does from
+	// 1.33 on.
+	SkipBackOff bool
+	// SkipGrace removes victims at once, including those that are terminating already.
+	SkipGrace bool
+	// QueueOrder sorts the cluster's pending pods of equal priority; later pods queue in the
+	// order of their creation. With nil, pods of one instant queue by UID and name.
+	QueueOrder func(a, b *preemption.Pod) int
+	Hooks      Hooks
 }
 
 // A Policy is a way to decide.
@@ -86,6 +108,13 @@ type Budget struct {
 	// and lists as disrupted is reckoned anew.
 	*preemption.PodDisruptionBudget
 	MinAvailable, MaxUnavailable *preemption.Amount
+	// Expected is the number of pods that the owners want, as in status.expectedPods. Zero
+	// counts the pods.
+	Expected int
+	// Observed keeps what the PodDisruptionBudget allows until the health of a pod changes.
+	Observed bool
+	// AlwaysEvictUnhealthy is the unhealthyPodEvictionPolicy AlwaysAllow.
+	AlwaysEvictUnhealthy bool
 }
 
 // validate names everything that is wrong with the world, but for its pods, which
@@ -130,6 +159,13 @@ func (w *World) validate() error {
 			if m == nil {
 				fail("gang %s: member %d is nil", g, j)
 			}
+		}
+	}
+	for i, x := range w.Workloads {
+		if x == nil {
+			fail("workload %d of the list is nil", i)
+		} else if min(x.Replicas, x.Update.MaxSurge, x.Update.MaxUnavailable, x.Update.Partition, x.Job.Retries) < 0 {
+			fail("workload %s/%s has a negative number", x.Namespace, x.Owner)
 		}
 	}
 	for i, b := range w.Budgets {
