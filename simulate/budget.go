@@ -154,10 +154,7 @@ func (s *Simulation) recount() error {
 		}
 		b.allowed, b.short = allowed, b.healthy < desired
 		s.recounted = append(s.recounted, b)
-		if b.short && b.lost {
-			b.breaks().Shortfall = max(b.breaks().Shortfall, desired-b.healthy)
-		}
-		b.lost = false
+		b.noteShortfall(desired)
 		var disrupted []string
 		if b.observed {
 			disrupted = b.object.Disrupted
@@ -183,6 +180,18 @@ func (s *Simulation) publish(b *budget, disrupted []string) error {
 
 func (s *Simulation) statusLags() bool {
 	return s.world.Lag && s.evaluator.Budgets == preemption.BudgetsAsUpstream
+}
+
+func (b *budget) noteShortfall(desired int) {
+	if least := b.spec.MinAvailable; least != nil && !least.Percent {
+		desired = least.Value // even if no pod is left
+	}
+	if b.healthy < desired && (b.lost || b.broken != nil) {
+		b.breaks().Shortfall = max(b.breaks().Shortfall, desired-b.healthy)
+	}
+	if b.lost = false; b.broken != nil {
+		b.broken.Lasts = b.healthy < desired
+	}
 }
 
 func (b *budget) breaks() *BrokenBudget {

@@ -143,10 +143,10 @@ func (r *Report) naming() naming {
 }
 
 func (as naming) of(namespace, name string) string {
-	if as.bare {
-		return name
+	if !as.bare {
+		name = namespace + "/" + name
 	}
-	return namespace + "/" + name
+	return strings.ReplaceAll(name, "\n", `\n`) // an event is one line
 }
 
 func (as naming) pod(p *preemption.Pod) string { return as.of(p.Namespace, p.Name) }

@@ -61,6 +61,7 @@ type BrokenBudget struct {
 	Budget *preemption.PodDisruptionBudget
 	// Shortfall is the most healthy pods that it lacked, 0 if it is not in World.Budgets.
 	Shortfall int
+	Lasts     bool // it still lacks some at the end
 	// Race says that a preemptor saw an allowance that another had used; see [World.Lag].
 	Race bool
 }
