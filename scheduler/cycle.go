@@ -46,11 +46,11 @@ func newCycle(s *Scheduler, snapshot *snapshot, preemptor *preemption.Pod) (*cyc
 		return nil, err
 	}
 	c := &cycle{snapshot: snapshot, preemptor: preemptor, pod: pod, concerned: make(map[string]prefiltered)}
-	h := handle{snapshot: snapshot, informers: s.informers}
+	h := s.handle(snapshot)
 	var result *fwk.PreFilterResult
 	var narrowing []string
 	for _, kind := range s.plugins {
-		if kind.factory == nil {
+		if !s.runs(kind, pod) {
 			continue
 		}
 		p, err := kind.build(silent, h)

@@ -15,7 +15,10 @@
 //
 // Pods and nodes must have been converted by package kube.
 //
-// # What is left out
+// A [Profile] is for a sequence of pods, as in a simulation. It follows the cluster's
+// release, adds devices and scores, and keeps track of what bound pods use up.
+//
+// # What a Scheduler leaves out
 //
 // DynamicResources, which allocates devices, takes no part. The volume plugins
 // take part where claims are given; see [Objects]. Feature gates and the

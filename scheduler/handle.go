@@ -3,6 +3,7 @@ package scheduler
 import (
 	"context"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/workqueue"
@@ -12,12 +13,20 @@ import (
 
 // A handle is what plugins see of the scheduler: one snapshot, and informers. Of
 // the interface it has what they ask for when they are put together; they are
-// never asked to do anything but filter.
+// never asked to do anything but filter, score and reserve.
 type handle struct {
 	fwk.Handle // nil
 	snapshot   *snapshot
 	informers  informers.SharedInformerFactory
+	devices    fwk.SharedDRAManager
 }
+
+func (s *Scheduler) handle(of *snapshot) handle {
+	return handle{snapshot: of, informers: s.informers, devices: s.devices}
+}
+
+func (h handle) SharedDRAManager() fwk.SharedDRAManager { return h.devices }
+func (h handle) ProfileName() string                    { return v1.DefaultSchedulerName }
 
 func (h handle) SnapshotSharedLister() fwk.SharedLister {
 	return lister{snapshot: h.snapshot}

@@ -1,9 +1,11 @@
 package scheduler
 
 import (
+	"maps"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/informers"
@@ -27,6 +29,12 @@ type Objects struct {
 	CSIDrivers             []*storagev1.CSIDriver
 	CSIStorageCapacities   []*storagev1.CSIStorageCapacity
 	VolumeAttachments      []*storagev1.VolumeAttachment
+
+	// The objects of dynamic resource allocation matter only to a [Profile].
+	DeviceClasses    []*resourcev1.DeviceClass
+	DeviceTaintRules []*resourcev1.DeviceTaintRule
+	ResourceSlices   []*resourcev1.ResourceSlice
+	ResourceClaims   []*resourcev1.ResourceClaim
 }
 
 // factory returns informers, never started, that know the objects.
@@ -41,6 +49,8 @@ func (o *Objects) factory() (informers.SharedInformerFactory, error) {
 	know(f, &failed, o.CSIDrivers)
 	know(f, &failed, o.CSIStorageCapacities)
 	know(f, &failed, o.VolumeAttachments)
+	know(f, &failed, o.DeviceClasses)
+	know[v1.Pod](f, &failed, nil)
 	return f, failed
 }
 
@@ -73,6 +83,14 @@ func (i staticInformer) GetStore() cache.Store     { return i.indexer }
 func (i staticInformer) HasSynced() bool           { return true }
 
 func (i staticInformer) AddIndexers(indexers cache.Indexers) error {
+	// Plugins are built for every cycle, and add the same indexes each time.
+	indexers = maps.Clone(indexers)
+	for name := range i.indexer.GetIndexers() {
+		delete(indexers, name)
+	}
+	if len(indexers) == 0 {
+		return nil
+	}
 	return i.indexer.AddIndexers(indexers)
 }
 

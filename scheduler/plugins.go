@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/latest"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
@@ -62,11 +63,6 @@ func defaultPlugins(volumes bool) ([]pluginKind, error) {
 		return nil, err
 	}
 	profile := &defaults.Profiles[0]
-	args := make(map[string]runtime.Object)
-	for _, c := range profile.PluginConfig {
-		args[c.Name] = c.Args
-	}
-	registry := plugins.NewInTreeRegistry()
 	var kinds []pluginKind
 	for _, p := range profile.Plugins.MultiPoint.Enabled {
 		if builtin[p.Name] != nil {
@@ -77,9 +73,22 @@ func defaultPlugins(volumes bool) ([]pluginKind, error) {
 		if !ok || concern&concernVolumes != 0 && !volumes {
 			continue
 		}
-		kinds = append(kinds, pluginKind{p.Name, concern, registry[p.Name], args[p.Name]})
+		kind := kindOf(profile, p.Name)
+		kind.concern = concern
+		kinds = append(kinds, kind)
 	}
 	return kinds, nil
+}
+
+// kindOf returns an in-tree plugin with the arguments that a profile gives it.
+func kindOf(profile *config.KubeSchedulerProfile, name string) pluginKind {
+	kind := pluginKind{name: name, factory: plugins.NewInTreeRegistry()[name]}
+	for _, c := range profile.PluginConfig {
+		if c.Name == name {
+			kind.args = c.Args
+		}
+	}
+	return kind
 }
 
 // A plugin is one put together for a decision.

@@ -1,11 +1,15 @@
 package scheduler
 
 import (
+	"slices"
 	"sync"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/informers"
+	fwk "k8s.io/kube-scheduler/framework"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 )
 
 // A Scheduler is kube-scheduler's Filter plugins in their default setting. It
@@ -17,6 +21,9 @@ type Scheduler struct {
 	plugins   []pluginKind
 	informers informers.SharedInformerFactory
 	snapshots snapshots
+	// Set by a Profile. Without concerns, every plugin looks at every pod.
+	devices  fwk.SharedDRAManager
+	concerns func(pluginKind, *v1.Pod) bool
 
 	mu     sync.Mutex
 	latest *cycle
@@ -65,6 +72,9 @@ func (s *Scheduler) Rejection(preemptor *preemption.Pod, view preemption.View) (
 // cycle returns the cycle of the preemptor, which all filters of one decision
 // share.
 func (s *Scheduler) cycle(preemptor *preemption.Pod, view preemption.View) (*cycle, error) {
+	if pod := kube.PodOf(preemptor); pod != nil && !slices.ContainsFunc(s.plugins, func(k pluginKind) bool { return s.runs(k, pod) }) {
+		return &cycle{}, nil // spares most pods of a Profile the snapshot
+	}
 	snapshot, err := s.snapshots.of(view)
 	if err != nil {
 		return nil, err
@@ -79,4 +89,8 @@ func (s *Scheduler) cycle(preemptor *preemption.Pod, view preemption.View) (*cyc
 		s.latest = c
 	}
 	return c, err
+}
+
+func (s *Scheduler) runs(kind pluginKind, pod *v1.Pod) bool {
+	return kind.factory != nil && (s.concerns == nil || s.concerns(kind, pod))
 }

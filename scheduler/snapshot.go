@@ -1,11 +1,13 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
@@ -33,6 +35,7 @@ type nodeEntry struct {
 	pods    []*preemption.Pod
 	podInfo map[*preemption.Pod]*framework.PodInfo
 	info    *framework.NodeInfo
+	grouped bool
 }
 
 // snapshots keeps the latest snapshot. Since pods and nodes are replaced and
@@ -102,7 +105,7 @@ func (s *snapshot) index(e *nodeEntry) {
 	if len(e.info.PodsWithRequiredNonHostScopedAntiAffinity) > 0 {
 		s.withWideAnti = append(s.withWideAnti, e.info)
 	}
-	s.grouped = s.grouped || slices.ContainsFunc(e.pods, func(p *preemption.Pod) bool { return p.Group != "" })
+	s.grouped = s.grouped || e.grouped
 }
 
 func newEntry(n *preemption.Node, pods []*preemption.Pod) (*nodeEntry, error) {
@@ -122,7 +125,7 @@ func newEntry(n *preemption.Node, pods []*preemption.Pod) (*nodeEntry, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.podInfo[p] = info
+		e.podInfo[p], e.grouped = info, e.grouped || p.Group != ""
 		e.info.AddPodInfo(info)
 	}
 	return e, nil
@@ -147,10 +150,15 @@ func podOf(p *preemption.Pod) (*v1.Pod, error) {
 	if pod == nil {
 		return nil, fmt.Errorf("pod %s was not converted from a Kubernetes pod", p)
 	}
-	if pod.UID != "" {
+	// A commit marks a pod as terminating without changing its object.
+	deleted := p.Termination != preemption.NotTerminating && pod.DeletionTimestamp == nil
+	if pod.UID != "" && !deleted {
 		return pod, nil
 	}
 	named := *pod
-	named.UID = types.UID(p.String())
+	named.UID = cmp.Or(pod.UID, types.UID(p.String()))
+	if deleted {
+		named.DeletionTimestamp = &metav1.Time{Time: p.TerminatesAt}
+	}
 	return &named, nil
 }
