@@ -77,7 +77,7 @@ const (
 
 // A Finding is one thing to mend, or to know.
 type Finding struct {
-	// ID names the kind of finding; docs/kubectl.md has a paragraph about each.
+	// ID names the kind of finding; docs/kubectl.md describes each.
 	ID       string `json:"id"`
 	Severity string `json:"severity"`
 	// Problem says what was found, Why why it matters, Fix what to do.
@@ -123,6 +123,8 @@ type Preemptor struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	Priority  int32  `json:"priority"`
+	// PodGroup is the gang that it preempts for.
+	PodGroup string `json:"podGroup,omitempty"`
 	// Would: the scheduler's choice falls on it. If not, it would go only if that
 	// node were chosen.
 	Would bool `json:"would"`

@@ -209,11 +209,15 @@ type MinPriority struct {
 	Decision *Decision `json:"decision,omitempty"`
 }
 
-// A List holds explanations in the order of the scheduler's queue. Each takes
-// the ones before for done.
+// A List holds explanations in the order of the scheduler's queue. The cluster is
+// played out: State, Node, Victims and PDBViolations of an item tell how the pod ends, and
+// the other fields describe the first cycle in which it evicts, if there is one.
 type List struct {
 	metav1.TypeMeta `json:",inline"`
 	Items           []Explanation `json:"items"`
+	// OtherVictims are evicted for pods that are no items, such as replacements of victims.
+	OtherVictims []Reference `json:"otherVictims,omitempty"`
+	Consequences `json:",inline"`
 	// LeftOut are the pending pods that the scheduler does not try.
 	LeftOut []LeftOut `json:"leftOut,omitempty"`
 	// Warnings are about the input as a whole.

@@ -14,9 +14,10 @@ type Simulation struct {
 	KubernetesVersion string `json:"kubernetesVersion"`
 	// End is settled: nothing is left to happen; repeats: the same goes on for ever,
 	// as Cycle says; or cut, at the horizon. At is when that was.
-	End   string           `json:"end"`
-	At    int64            `json:"at"`
-	Cycle *SimulationCycle `json:"cycle,omitempty"`
+	End          string           `json:"end"`
+	At           int64            `json:"at"`
+	Cycle        *SimulationCycle `json:"cycle,omitempty"`
+	Consequences `json:",inline"`
 	// Events are the time line.
 	Events []SimulationEvent `json:"events"`
 	// Pods are those that were pending, evicted or gone at some time, the highest
@@ -44,7 +45,8 @@ type SimulationCycle struct {
 
 // A SimulationEvent is a line of the time line. Kind is arrives, recreated (in the
 // place of Of), placed, healthy, waits, preempts (Pods), evicted (for By), gone,
-// disclaims (loses its claim on Node), departs or gives-up (never runs).
+// disclaims (loses its claim on Node), departs, gives-up (never runs) or deleted (for
+// another Reason than preemption).
 type SimulationEvent struct {
 	At            int64       `json:"at"`
 	Kind          string      `json:"kind"`
@@ -76,6 +78,8 @@ type SimulatedPod struct {
 	State  string `json:"state"`
 	Node   string `json:"node,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	// Deleted says why it was deleted, other than by preemption.
+	Deleted string `json:"deleted,omitempty"`
 	// FirstPlaced is when it first got a node, nil if it never did or had one at the
 	// start. Waited is how long it was pending in all, WaitedFor the pods that it
 	// preempted or that were on their way out.

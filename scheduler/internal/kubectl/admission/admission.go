@@ -12,6 +12,7 @@ import (
 	nodev1 "k8s.io/api/node/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
@@ -29,12 +30,17 @@ func (r *Refusal) Unwrap() error { return r.Reason }
 // Admit returns the pod as it would be stored, and notes on what was done and what
 // could not be, as the contents do not have the objects that decide it. A pod that
 // the API server has seen is as it is.
-func Admit(p *v1.Pod, c *dump.Contents) (*v1.Pod, []string, error) {
-	if p.UID != "" || !p.CreationTimestamp.IsZero() {
+func Admit(p *v1.Pod, c *dump.Contents, release preemption.Release) (*v1.Pod, []string, error) {
+	if dump.Stored(p) {
 		return p, nil, nil
 	}
-	a := &admission{pod: p.DeepCopy(), contents: c}
-	for _, step := range []func() error{a.priority, a.runtimeClass, a.namespace, a.tolerations, a.limits} {
+	if err := c.Require(needs(p)...); err != nil {
+		return nil, nil, err
+	}
+	a := &admission{pod: p.DeepCopy(), contents: c, release: release}
+	for _, step := range []func() error{
+		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.limitDefaults, a.podResources, a.labelKeys, a.limits, a.validate,
+	} {
 		if err := step(); err != nil {
 			return nil, nil, &Refusal{p.Namespace + "/" + p.Name, err}
 		}
@@ -45,6 +51,7 @@ func Admit(p *v1.Pod, c *dump.Contents) (*v1.Pod, []string, error) {
 type admission struct {
 	pod      *v1.Pod
 	contents *dump.Contents
+	release  preemption.Release
 	notes    []string
 }
 

@@ -12,15 +12,18 @@ import (
 	podresources "k8s.io/component-helpers/resource"
 )
 
-// limits applies the LimitRanges of the pod's namespace: their defaults first, all
-// of them, then their bounds.
-func (a *admission) limits() error {
+// ranges returns the LimitRanges of the pod's namespace.
+func (a *admission) ranges() []*v1.LimitRange {
 	ranges := slices.DeleteFunc(slices.Clone(a.contents.LimitRanges), func(r *v1.LimitRange) bool { return r.Namespace != a.pod.Namespace })
 	slices.SortFunc(ranges, func(x, y *v1.LimitRange) int { return cmp.Compare(x.Name, y.Name) })
+	return ranges
+}
+
+func (a *admission) limitDefaults() error {
 	if len(a.contents.LimitRanges) == 0 && slices.ContainsFunc(a.pod.Spec.Containers, incomplete) {
 		a.missing("LimitRanges", "a container that requests no cpu or no memory requests none, as if its namespace had no default")
 	}
-	for _, r := range ranges {
+	for _, r := range a.ranges() {
 		for _, item := range r.Spec.Limits {
 			if item.Type == v1.LimitTypeContainer {
 				a.eachContainer(func(c *v1.Container, _ *field.Path) error {
@@ -30,7 +33,12 @@ func (a *admission) limits() error {
 			}
 		}
 	}
-	for _, r := range ranges {
+	return nil
+}
+
+// limits checks the bounds, once all defaults are applied.
+func (a *admission) limits() error {
+	for _, r := range a.ranges() {
 		for _, item := range r.Spec.Limits {
 			if err := a.bound(item); err != nil {
 				return fmt.Errorf("%w (LimitRange %s)", err, r.Name)

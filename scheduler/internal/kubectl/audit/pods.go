@@ -49,7 +49,7 @@ var podChecks = []check{
 	},
 	{
 		id: "naked-pod", severity: explanation.SeverityInfo,
-		why: "once evicted it is gone: nobody creates it again",
+		why: "once evicted it is gone: it is not replaced",
 		fix: "run it by a Deployment, StatefulSet or Job",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, p := range a.shown() {

@@ -9,20 +9,20 @@ import (
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/audit"
+	"example.com/preemption/scheduler/internal/kubectl/live"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
-const auditHelp = `Look for what makes preemption hurt more than it has to, or not do what was meant:
-in PriorityClasses, disruption budgets and pods. Each finding says why it matters
-and how to mend it; docs/kubectl.md has a paragraph about each kind.
+const auditHelp = `Check PriorityClasses, PodDisruptionBudgets and pods for settings that make
+preemption harmful or ineffective. Each finding says why it matters and how to fix it.
 
-Exit codes: 0 if there is nothing to mend, 1 if there is, 2 on errors.`
+Exit codes: 0 if there is nothing to fix, 1 if there is, 2 on errors.`
 
 func newAudit(streams genericiooptions.IOStreams) *cobra.Command {
 	o := newSource(streams)
 	cmd := &cobra.Command{
 		Use:   "audit",
-		Short: "Find priorities, budgets and pods that do not do what was meant",
+		Short: "Find misconfigured priorities, PDBs and pods",
 		Long:  auditHelp,
 		Example: `  # The whole cluster, with the objects of each finding
   kubectl preemption audit -o wide
@@ -50,7 +50,10 @@ func runAudit(ctx context.Context, o *source) error {
 	if out.format == "name" {
 		return errors.New("--output: name: findings have no names; -o jsonpath='{.findings[*].objects}' lists the objects")
 	}
-	c, notes, _, err := o.contents(ctx)
+	c, err := o.contents(func(r *live.Reader) { r.Audit(ctx) })
+	if err == nil {
+		err = c.Require("pods", "poddisruptionbudgets", "priorityclasses")
+	}
 	if err != nil {
 		return err
 	}
@@ -58,14 +61,10 @@ func runAudit(ctx context.Context, o *source) error {
 		return errors.New("the input has no pods, PriorityClasses or PodDisruptionBudgets: there is nothing to look at")
 	}
 	a := audit.Run(c, situation.Now(c), o.wanted)
-	a.Warnings = append(notes, a.Warnings...)
-	o.progress.done()
-	if out.structured() {
-		err = out.object(a)
-	} else {
-		err = o.text(nil).Audit(a)
+	if a.Warnings = append(c.Warnings(), a.Warnings...); len(c.Cluster.Pods) == 0 {
+		a.Warnings = append(a.Warnings, "no pods in the input")
 	}
-	if err != nil {
+	if err := out.print(a, nil, a.Warnings, func() error { return o.text(nil).Audit(a) }); err != nil {
 		return err
 	}
 	for _, f := range a.Findings {

@@ -3,16 +3,18 @@ package command
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
+	"example.com/preemption/scheduler/internal/kubectl/live"
 )
 
-const canEvictHelp = `Tell by whom a running pod could be evicted: by which pending pods as things are, by
-which priority at least, what protects it, and how it ranks on its node.
+const canEvictHelp = `Show what could evict a running pod: the pending pods that would, directly or by
+a cascade, the lowest priority that may, its PDBs, and its rank on its node.
 
 Exit codes: 0 if nothing that is pending would evict it now, 1 if something would,
 2 on errors.`
@@ -21,7 +23,7 @@ func newCanEvict(streams genericiooptions.IOStreams) *cobra.Command {
 	o := newSource(streams)
 	cmd := &cobra.Command{
 		Use:   "can-evict [POD | TYPE/NAME | TYPE NAME]",
-		Short: "Tell by whom a running pod could be evicted",
+		Short: "Show what could evict a running pod",
 		Long:  canEvictHelp,
 		Example: `  # A running pod of the current cluster
   kubectl preemption can-evict web-1 -n shop
@@ -35,6 +37,7 @@ func newCanEvict(streams genericiooptions.IOStreams) *cobra.Command {
 		},
 		ValidArgsFunction: o.completePods(func(p *preemption.Pod) bool { return p.NodeName != "" }),
 	}
+	o.addSchedulerFlag(cmd)
 	o.addFlags(cmd, false, "wide, name (of the pods that would evict it), json, yaml, jsonpath=..., go-template=... and the others of kubectl")
 	return cmd
 }
@@ -51,40 +54,32 @@ func runCanEvict(ctx context.Context, o *source, args []string) error {
 	if err != nil {
 		return err
 	}
-	if t.group {
+	if t.kind == "PodGroup" {
 		return errors.New("ask about a pod: a group's pods go together, or one by one, as its disruption mode says")
 	}
-	s, err := o.situation(ctx)
+	s, err := o.situation(ctx, live.Question{Rollouts: true})
 	if err != nil {
 		return err
+	}
+	if t = o.preferPod(s, t); t.kind != "Pod" {
+		return fmt.Errorf("ask about a pod, not a %s; simulate shows evictions by workload", t.kind)
 	}
 	pod, err := s.Running(t.namespace, t.name)
 	if err != nil {
 		return err
 	}
-	o.progress.say("looking at the pending pods")
-	e, err := explain.Risk(ctx, s, pod, o.progress.say)
+	e, err := explain.Risk(ctx, s, pod)
 	if err != nil {
 		return err
 	}
-	o.progress.done()
-	would := false
 	var names []podName
 	for _, p := range e.Preemptors {
 		if p.Would {
-			would = true
 			names = append(names, podName{p.Namespace, p.Name})
 		}
 	}
-	switch {
-	case out.format == "name":
-		err = out.names(names)
-	case out.structured():
-		err = out.object(e)
-	default:
-		err = o.text(s).Risk(e)
-	}
-	if err == nil && would {
+	err = out.print(e, names, e.Warnings, func() error { return o.text(s).Risk(e) })
+	if err == nil && len(names) > 0 {
 		err = errNo
 	}
 	return err

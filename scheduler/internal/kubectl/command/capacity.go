@@ -13,27 +13,27 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"example.com/preemption"
-	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
+	"example.com/preemption/scheduler/internal/kubectl/live"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 )
 
 type capacityOptions struct {
 	*source
-	podFile  string
 	requests []string
 	priority string
 	class    string
 	most     int
 }
 
-const capacityHelp = `Count how many more pods of one shape would find room: as it is, and with
-preemption, on which nodes and at whose cost.
+const capacityHelp = `Count how many more pods of one shape fit, without and with preemption, on which
+nodes, and which pods they evict.
 
-The shape is that of a manifest (--pod-file), of which one is decided on after
-another, or of plain --requests. Its priority is that of --class or --priority,
-else the manifest's. Victims are taken to be gone at once, and what their
-controllers would create again is left out.
+The shape is the pod template of --pod-file, or --requests. Its priority is that of
+--class or --priority, else the manifest's. The pods are scheduled one by one.
+Victims are assumed to terminate at once and are not replaced.
 
 Exit codes: 0 if there is room for one at least, 1 if not, 2 on errors.`
 
@@ -41,7 +41,7 @@ func newCapacity(streams genericiooptions.IOStreams) *cobra.Command {
 	o := &capacityOptions{source: newSource(streams)}
 	cmd := &cobra.Command{
 		Use:   "capacity",
-		Short: "Count how many more pods would find room, and at whose cost",
+		Short: "Count how many more pods fit, and what they evict",
 		Long:  capacityHelp,
 		Example: `  # Pods of a class and size
   kubectl preemption capacity --class urgent --requests cpu=2,memory=4Gi
@@ -55,7 +55,8 @@ func newCapacity(streams genericiooptions.IOStreams) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.podFile, "pod-file", "", "A manifest of a pod, or of a workload with pods.")
+	o.addManifestFlags(cmd)
+	o.addSchedulerFlag(cmd)
 	f.StringSliceVar(&o.requests, "requests", nil, "What a pod requests, such as cpu=500m,memory=1Gi.")
 	f.StringVar(&o.priority, "priority", "", "The priority of the pods.")
 	f.StringVar(&o.class, "class", "", "The PriorityClass of the pods.")
@@ -75,25 +76,19 @@ func (o *capacityOptions) run(ctx context.Context) error {
 	if out.format == "name" {
 		return errors.New("--output: name: there is nothing to name; -o jsonpath='{.nodes[*].node}' lists the nodes")
 	}
-	s, err := o.situation(ctx)
+	s, err := o.situation(ctx, live.Question{Devices: strings.Contains(strings.Join(o.requests, ""), "/")})
 	if err != nil {
 		return err
 	}
-	pod, err := o.pod(s)
+	pod, copies, err := o.pods(s)
 	if err != nil {
 		return err
 	}
-	o.progress.say("looking at the nodes")
-	c, err := explain.Capacity(ctx, s, pod, o.most, o.progress.say)
+	c, err := explain.Capacity(ctx, s, pod, copies)
 	if err != nil {
 		return err
 	}
-	o.progress.done()
-	if out.structured() {
-		err = out.object(c)
-	} else {
-		err = o.text(s).Capacity(c)
-	}
+	err = out.print(c, nil, c.Warnings, func() error { return o.text(s).Capacity(c) })
 	if err == nil && c.Free+c.WithPreemption == 0 {
 		err = errNo
 	}
@@ -114,40 +109,49 @@ func (o *capacityOptions) validate() error {
 	return o.source.validate()
 }
 
-// pod is one of the pods to count.
-func (o *capacityOptions) pod(s *situation.Situation) (*preemption.Pod, error) {
-	pod, err := o.shape(s)
+// pods returns the shape, and as many pods of it as are counted at most.
+func (o *capacityOptions) pods(s *situation.Situation) (pod *preemption.Pod, copies []*preemption.Pod, err error) {
+	changes, err := o.changes(s)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	change := ""
-	switch {
-	case o.class != "":
-		change = "priorityClass=" + o.class
-	case o.priority != "":
-		change = "priority=" + o.priority
-	default:
-		return pod, nil
+	if o.podFile == "" {
+		if pod, err = o.requesting(s); err == nil {
+			pod, err = s.ApplyAll(changes, pod)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		return pod, workload.Copies(s, pod, o.most), nil
 	}
-	c, err := situation.ParseChange(change)
+	plan, err := workload.NewPlan(s, 1, changes)
+	if err != nil {
+		return nil, nil, err
+	}
+	copies, err = plan.Series(o.most)
+	return plan.Sample(), copies, err
+}
+
+// changes set the priority.
+func (o *capacityOptions) changes(s *situation.Situation) ([]situation.Change, error) {
+	text := "priority=" + o.priority
+	if o.class != "" {
+		if _, err := s.OfClass(o.class); err != nil {
+			return nil, fmt.Errorf("--class: %w", err)
+		}
+		text = "priorityClass=" + o.class
+	} else if o.priority == "" {
+		return nil, nil
+	}
+	c, err := situation.ParseChange(text)
 	if err != nil {
 		return nil, fmt.Errorf("--priority: %q is no priority", o.priority)
 	}
-	pod, err = s.Apply(c, pod)
-	if err != nil {
-		return nil, fmt.Errorf("--class: there is no PriorityClass %s", o.class)
-	}
-	return pod, nil
+	return []situation.Change{c}, nil
 }
 
-func (o *capacityOptions) shape(s *situation.Situation) (*preemption.Pod, error) {
-	if o.podFile != "" {
-		t, err := dump.ReadTemplate(o.podFile, o.In, o.namespace())
-		if err != nil {
-			return nil, err
-		}
-		return s.Add(t.Pod)
-	}
+// requesting returns a pod with the --requests. Quotas may ask for limits, which equal them.
+func (o *capacityOptions) requesting(s *situation.Situation) (*preemption.Pod, error) {
 	zero := int32(0)
 	p := &v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: o.defaultNamespace(), Name: "pod", UID: "capacity"},
@@ -163,9 +167,13 @@ func (o *capacityOptions) shape(s *situation.Situation) (*preemption.Pod, error)
 		if !ok {
 			return nil, fmt.Errorf("--requests: %s: want RESOURCE=QUANTITY", strconv.Quote(text))
 		}
-		if pod.Requests[name], err = situation.ParseAmount(name, value); err != nil {
+		amount, err := situation.ParseAmount(name, value)
+		if err != nil {
 			return nil, fmt.Errorf("--requests: %w", err)
 		}
+		pod = situation.Requesting(pod, name, amount)
 	}
+	resources := &kube.PodOf(pod).Spec.Containers[0].Resources
+	resources.Limits = resources.Requests
 	return pod, nil
 }

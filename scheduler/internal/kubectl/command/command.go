@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"example.com/preemption/scheduler/internal/kubectl/terminal"
 )
 
 // Exit codes.
@@ -27,6 +29,7 @@ var (
 
 // Run runs the command line and returns the exit code.
 func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) int {
+	streams.Out, streams.ErrOut = terminal.Writer{Raw: streams.Out}, terminal.Writer{Raw: streams.ErrOut}
 	cmd := New(streams)
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(ctx)
@@ -70,22 +73,24 @@ func firstLines(s string) string {
 	return s
 }
 
-const rootHelp = `kubectl preemption tells which pods kube-scheduler would evict for a pending pod,
-on which node, and why; who was evicted for whom; and what in a cluster makes
-preemption hurt. It never writes to a cluster.
+const rootHelp = `kubectl preemption predicts which pods kube-scheduler would evict and what follows,
+lists past preemptions, and finds settings that make preemption harmful. It never
+writes to a cluster.
 
-The cluster is that of the kubeconfig, or a dump (-f), which may be in any form
-that kubectl prints, compressed or not. A good dump has everything that matters:
+` + sourceHelp
+
+const sourceHelp = `The cluster is that of the kubeconfig, or a dump (-f) in JSON or YAML:
 
   ` + dumpCommand + `
 
-and podgroups,compositepodgroups where the cluster has them. What is missing is
-said, with what that means.`
+From Kubernetes 1.34 on, add deviceclasses,resourceslices,resourceclaims and
+resourceclaimtemplates; add devicetaintrules,podgroups,compositepodgroups where
+the cluster serves them. Missing resource types produce warnings.`
 
-// dumpCommand writes all that is looked at.
+// dumpCommand is continued at the margin: a space would end the list of types.
 const dumpCommand = `kubectl get -A -o json nodes,pods,pdb,priorityclasses,namespaces,limitranges,\
-  runtimeclasses,pvc,pv,storageclasses,csinodes,csidrivers,csistoragecapacities,\
-  volumeattachments,events > dump.json`
+runtimeclasses,pvc,pv,storageclasses,csinodes,csidrivers,csistoragecapacities,\
+volumeattachments,resourcequotas,deploy,rs,sts,ds,jobs,events > dump.json`
 
 // New returns the command.
 func New(streams genericiooptions.IOStreams) *cobra.Command {

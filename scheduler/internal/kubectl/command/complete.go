@@ -10,6 +10,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/kubectl/live"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
@@ -34,7 +35,7 @@ func (o *source) completePods(wanted func(*preemption.Pod) bool) cobra.Completio
 			return nil, noFiles
 		}
 		o.complete()
-		s, err := o.situation(cmd.Context())
+		s, err := o.situation(cmd.Context(), live.Question{})
 		if err != nil {
 			return nil, noFiles
 		}
@@ -50,8 +51,8 @@ func (o *source) completePods(wanted func(*preemption.Pod) bool) cobra.Completio
 }
 
 func isPodType(s string) bool {
-	group, known := targetTypes[strings.ToLower(s)]
-	return known && !group
+	kind, _ := kindNamed(s)
+	return kind == "Pod"
 }
 
 func podNames(s *situation.Situation, namespace, prefix, typed string, wanted func(*preemption.Pod) bool) []string {
@@ -70,7 +71,7 @@ func (o *source) completeNamespaces(cmd *cobra.Command, _ []string, typed string
 	o.complete()
 	var names []string
 	if len(o.files) > 0 || o.example {
-		c, _, _, err := o.contents(cmd.Context())
+		c, err := o.contents(nil)
 		if err != nil {
 			return nil, noFiles
 		}

@@ -1,10 +1,9 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
@@ -13,7 +12,7 @@ import (
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/example"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
-	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/live"
 )
 
 // explainOptions are the flags of explain.
@@ -21,37 +20,26 @@ type explainOptions struct {
 	*source
 	policy
 
-	podFile     string
-	replicas    int
 	allPending  bool
 	steps       bool
 	whatIf      []string
 	minPriority bool
 }
 
-const explainHelp = `Explain what kube-scheduler would do for a pending pod: whether it fits, whether
-it may preempt, which node would be cleared of which pods, what decided, and why
-the other nodes do not do.
+const explainHelp = `Explain what kube-scheduler would do for a pending pod: whether it fits, which pods
+it would evict from which node, and why the other nodes are rejected.
 
-The cluster is that of the kubeconfig, or a dump (-f), which may be in any form
-that kubectl prints. A good dump has everything that matters:
+For one pod or gang the answer is one exact scheduling cycle over all nodes. For
+several pods (--all-pending, a workload, a manifest) the cluster is played out as
+by simulate, and each row tells how a pod ends.
 
-  ` + dumpCommand + `
+` + sourceHelp + `
 
-and podgroups,compositepodgroups where the cluster has them.
-
-kube-scheduler's own filters of 1.37 decide what fits. All nodes are looked at,
-where kube-scheduler stops after enough candidates. A pod of a gang is decided on
-with its gang.
-
-A change of --what-if is priority=N, priorityClass=NAME,
-preemptionPolicy=Never|PreemptLowerPriority, RESOURCE=QUANTITY, "budget NAME=N",
-"node NAME=add|remove|cordon|uncordon" (add: one more like it, empty) or
-replicas=N. All that are given apply.
+` + whatIfHelp + `
 
 Exit codes: 0 if the pod fits or would preempt, 1 if not (also while it waits for
-what is terminating), 2 on errors, 3 if the scheduler does not try the pod: it has
-scheduling gates, another scheduler's name or device claims, or is being deleted.`
+terminating pods), 2 on errors, 3 if the scheduler does not try it. For several
+pods: 0 if all of them get a node, else 1.`
 
 const explainExamples = `  # A cluster that is built in
   kubectl preemption explain --example
@@ -63,7 +51,7 @@ const explainExamples = `  # A cluster that is built in
   # A pod that does not exist yet, against a dump, with every step on every node
   kubectl preemption explain -f dump.json --pod-file pod.yaml --steps
 
-  # Three pods of a Deployment, one after another
+  # Three more pods of a Deployment
   kubectl preemption explain --pod-file deployment.yaml --replicas 3
 
   # What if it needed less, or a budget allowed more, or there were another node
@@ -83,7 +71,7 @@ func newExplain(streams genericiooptions.IOStreams) *cobra.Command {
 	o := &explainOptions{source: newSource(streams)}
 	cmd := &cobra.Command{
 		Use:     "explain [POD | TYPE/NAME | TYPE NAME]",
-		Short:   "Explain what preemption would do for a pending pod or gang",
+		Short:   "Explain what preemption would do for a pending pod, gang or workload",
 		Long:    explainHelp,
 		Example: explainExamples,
 		Args:    cobra.ArbitraryArgs,
@@ -94,72 +82,62 @@ func newExplain(streams genericiooptions.IOStreams) *cobra.Command {
 		ValidArgsFunction: o.completePods(func(p *preemption.Pod) bool { return p.NodeName == "" }),
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.podFile, "pod-file", "", "A manifest of a pod, or of a workload with pods, that does not exist yet, to be explained in place of POD.")
-	f.IntVar(&o.replicas, "replicas", 0, "How many pods to decide on, one after another. Defaults to what the manifest of a workload says.")
-	f.BoolVar(&o.allPending, "all-pending", false, "Go through all pending pods in the scheduler's order, each after the ones before. -n and -l choose which are shown.")
-	f.BoolVar(&o.steps, "steps", false, "Node by node, what was tried; of each pod with --all-pending.")
-	f.StringArrayVar(&o.whatIf, "what-if", nil, "A change to make first; may be repeated. See above for its forms.")
+	o.addManifestFlags(cmd)
+	o.addReplicasFlag(cmd)
+	addWhatIfFlag(cmd, &o.whatIf)
+	f.BoolVar(&o.allPending, "all-pending", false, "Explain all pending pods, in the scheduler's order. -n and -l choose which are shown.")
+	f.BoolVar(&o.steps, "steps", false, "Show the dry run on each node, for each pod.")
 	f.BoolVar(&o.minPriority, "min-priority", false, "Also find the lowest priority at which the pod would get a node.")
 	o.addPolicyFlags(cmd)
 	o.addSchedulerFlag(cmd)
-	o.addFlags(cmd, true, "wide, name (of the pods that would go), json, yaml, html, jsonpath=..., go-template=... and the others of kubectl")
+	o.addFlags(cmd, true, "wide, name (of the victims), json, yaml, html, jsonpath=..., go-template=... and the others of kubectl")
 	return cmd
 }
 
 func (o *explainOptions) run(ctx context.Context, args []string) error {
-	changes, err := o.validate(args)
-	if err != nil {
+	cs, err := parseChanges(o.whatIf)
+	if err = cmp.Or(err, o.validate(args, cs)); err != nil {
 		return err
+	}
+	t := target{kind: "Pod", namespace: example.Namespace, name: example.Pod}
+	if len(args) > 0 {
+		if t, err = o.target(args); err != nil {
+			return err
+		}
 	}
 	out, err := o.output("html")
 	if err != nil {
 		return err
 	}
-	s, err := o.situation(ctx)
+	several := o.allPending || cs.unfold || cs.replicas > 1 || t.kind != "Pod" && t.kind != "PodGroup"
+	s, err := o.situation(ctx, live.Question{Rollouts: several, Devices: len(cs.ofPod) > 0})
 	if err != nil {
 		return err
 	}
 	o.policy.apply(s)
-	if o.allPending {
-		if _, err := explain.Change(s, &preemption.Pod{Namespace: o.defaultNamespace()}, changes); err != nil {
-			return fmt.Errorf("--what-if: %w", err)
-		}
-		return o.explainAll(ctx, s, out)
-	}
-	if o.podFile == "" && (len(args) > 0 || !o.example) {
-		t, err := o.target(args)
+	switch t = o.preferPod(s, t); {
+	case o.allPending:
+		plan, err := o.plan(s, cs, o.defaultNamespace())
 		if err != nil {
 			return err
 		}
-		if t.group {
-			return o.explainGroup(ctx, s, t, changes, out)
-		}
+		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: func(p *preemption.Pod) bool { return o.wanted(p.Namespace, p.Labels) }}, out)
+	case o.podFile != "":
+		return o.explainManifest(ctx, s, cs, out)
+	case t.kind == "PodGroup":
+		return o.explainGroup(ctx, s, t, cs, out)
+	case t.kind != "Pod":
+		return o.explainWorkload(ctx, s, t, cs, out)
 	}
-	pod, replicas, err := o.pod(s, args)
+	pod, err := s.Pending(t.namespace, t.name)
 	if err != nil {
 		return err
 	}
-	for _, c := range changes {
-		if c.Replicas > 0 {
-			replicas = c.Replicas
-		}
-	}
-	if replicas > 1 {
-		return o.explainReplicas(ctx, s, pod, replicas, changes, out)
-	}
-	r, err := o.explainOne(ctx, s, pod, changes)
-	if err != nil {
-		return err
-	}
-	r.Warnings = append(r.Warnings, s.Notes...)
-	if err := o.printReport(ctx, s, r, out); err != nil {
-		return err
-	}
-	return answer(r.State, r.Outcome)
+	return o.explainPod(ctx, s, pod, cs, out)
 }
 
-// validate checks that the flags go together, and reads the changes.
-func (o *explainOptions) validate(args []string) ([]situation.Change, error) {
+// validate checks that the flags go together.
+func (o *explainOptions) validate(args []string, cs changes) error {
 	named := 0
 	for _, given := range []bool{len(args) > 0, o.podFile != "", o.allPending} {
 		if given {
@@ -168,118 +146,19 @@ func (o *explainOptions) validate(args []string) ([]situation.Change, error) {
 	}
 	switch {
 	case named > 1:
-		return nil, errors.New("POD, --pod-file and --all-pending exclude each other")
+		return errors.New("POD, --pod-file and --all-pending exclude each other")
 	case named == 0 && !o.example:
-		return nil, errors.New("name a pod, or give --pod-file, --all-pending or --example")
-	case o.podFile == "-" && slices.Contains(o.files, "-"):
-		return nil, errors.New("-f and --pod-file cannot both be standard input")
+		return errors.New("name a pod, or give --pod-file, --all-pending or --example")
 	case o.allPending && o.minPriority:
-		return nil, errors.New("--min-priority is about one pod, not --all-pending")
+		return errors.New("--min-priority is about one pod, not --all-pending")
 	case !o.allPending && (o.selector != "" || o.allNamespaces):
-		return nil, errors.New("-l and -A go with --all-pending")
-	case o.replicas < 0:
-		return nil, errors.New("--replicas: want a number above zero")
-	case o.replicas > 0 && o.podFile == "":
-		return nil, errors.New(`--replicas goes with --pod-file; for more pods like one that is pending there is --what-if replicas=N`)
+		return errors.New("-l and -A go with --all-pending")
+	case o.allPending && len(cs.ofCluster) < len(cs.all):
+		return cs.onlyOfCluster("--all-pending")
+	case cs.replicas > 0 && o.minPriority:
+		return errors.New("--min-priority is about one pod, not several replicas")
 	}
-	var changes []situation.Change
-	for _, text := range o.whatIf {
-		c, err := situation.ParseChange(text)
-		if err != nil {
-			return nil, fmt.Errorf("--what-if: %w", err)
-		}
-		if o.allPending && !c.OfCluster {
-			return nil, fmt.Errorf("--what-if: %q is about one pod, not --all-pending", text)
-		}
-		if c.Replicas > 0 && o.minPriority {
-			return nil, errors.New("--min-priority is about one pod, not several replicas")
-		}
-		changes = append(changes, c)
-	}
-	if err := o.policy.validate(); err != nil {
-		return nil, err
-	}
-	if len(args) > 0 {
-		if _, err := parseTarget(args); err != nil {
-			return nil, err
-		}
-	}
-	return changes, o.source.validate()
-}
-
-// pod returns the pod to explain, and how many of it.
-func (o *explainOptions) pod(s *situation.Situation, args []string) (*preemption.Pod, int, error) {
-	if o.podFile != "" {
-		return o.newPod(s, o.podFile, o.replicas)
-	}
-	if o.example && len(args) == 0 {
-		pod, err := s.Pending(example.Namespace, example.Pod)
-		return pod, 1, err
-	}
-	t, err := o.target(args)
-	if err != nil {
-		return nil, 0, err
-	}
-	pod, err := s.Pending(t.namespace, t.name)
-	return pod, 1, err
-}
-
-func (o *explainOptions) explainOne(ctx context.Context, s *situation.Situation, pod *preemption.Pod, changes []situation.Change) (*explain.Report, error) {
-	o.progress.say("looking at the nodes")
-	r, err := o.explainChanged(ctx, s, pod, changes)
-	if err == nil && o.minPriority {
-		r.MinPriority, err = explain.MinPriority(ctx, s, r.Pod, o.progress.say)
-	}
-	return r, err
-}
-
-func (o *explainOptions) explainChanged(ctx context.Context, s *situation.Situation, pod *preemption.Pod, changes []situation.Change) (*explain.Report, error) {
-	if len(changes) == 0 {
-		return explain.Pod(ctx, s, pod)
-	}
-	r, err := explain.WhatIf(ctx, s, pod, changes)
-	if err != nil {
-		return nil, fmt.Errorf("--what-if: %w", err)
-	}
-	return r, nil
-}
-
-// explainGroup explains a gang.
-func (o *explainOptions) explainGroup(ctx context.Context, s *situation.Situation, t target, changes []situation.Change, out *output) error {
-	if o.minPriority {
-		return errors.New("--min-priority is about a pod, not a gang")
-	}
-	for _, c := range changes {
-		if !c.OfCluster {
-			return fmt.Errorf("--what-if: %q is about a pod, not a gang", c)
-		}
-	}
-	if _, err := explain.Change(s, &preemption.Pod{Namespace: t.namespace}, changes); err != nil {
-		return fmt.Errorf("--what-if: %w", err)
-	}
-	g, err := explain.FindGang(s, t.namespace, t.name)
-	if err != nil {
-		return err
-	}
-	e, err := explain.Group(ctx, s, g)
-	if err != nil {
-		return err
-	}
-	o.progress.done()
-	switch {
-	case out.format == "html":
-		return errors.New("-o html is there for pods: ask about one of the gang's")
-	case out.format == "name":
-		err = out.names(victimNames(e.Victims))
-	case out.structured():
-		err = out.object(e)
-	default:
-		err = o.text(s).Group(e)
-	}
-	if err != nil {
-		return err
-	}
-	return answer(e.State, e.Outcome)
+	return cmp.Or(o.policy.validate(), o.source.validate())
 }
 
 // answer is the exit: nil for yes. A pod that waits has an answer by what the

@@ -26,17 +26,17 @@ func TestHostileInput(t *testing.T) {
 		{"blanks", " \n\n---\n---\n", "the input has no nodes, so there is nowhere to go for any pod"},
 		{"truncated JSON", `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","ki`, "standard input: line 1 (item 1 of the list): the input ends in the middle of an object: is it truncated?"},
 		{"truncated second document", oneNode + `{"apiVersion":"v1",`, "standard input: line 1: the input ends in the middle of an object: is it truncated?"},
-		{"no text at all", "\x00\xff\xfe\x01", "standard input: line 1: yaml: control characters are not allowed"},
+		{"no text at all", "\x00\xff\xfe\x01", "standard input: line 1: binary data"},
 		{"an array", `[1,2]`, "standard input: line 1: an array is no Kubernetes object: want an object or a list with a kind"},
-		{"a number", `5`, "standard input: line 1: '5' is no start of a JSON object"},
+		{"a number", `5`, "standard input: line 1: \"5\" is no Kubernetes object"},
 		{"no kind", `{"a":1}`, "standard input: line 1: the object does not say its apiVersion and kind"},
-		{"a list of numbers", `{"apiVersion":"v1","kind":"PodList","items":[5]}`, "standard input: line 1 (item 1 of the list): an item that starts with '5' is no object"},
+		{"a list of numbers", `{"apiVersion":"v1","kind":"PodList","items":[5]}`, "standard input: line 1 (item 1 of the list): an item that starts with '5' is no Kubernetes object"},
 		{"a list without items", `{"apiVersion":"v1","kind":"PodList","items":null}`, "the input has no nodes"},
-		{"aliases without end", aliases(9), "excessive aliasing"},
+		{"aliases without end", aliases(9), "with its YAML aliases expanded, is 16 MiB"},
 		{"brackets without end", strings.Repeat("[", 200_000), "an array is no Kubernetes object"},
 		{"braces without end", strings.Repeat(`{"a":`, 200_000), "standard input: line 1: brackets are nested more than 1000 deep"},
 		{"unknown kinds only", `{"apiVersion":"foo/v1","kind":"Bar","metadata":{"name":"x"}}`, "(it has, among others: foo/v1 Bar)"},
-		{"a kind of another version", `{"apiVersion":"policy/v1beta1","kind":"PodDisruptionBudget","metadata":{"name":"x"}}`, "(it has, among others: policy/v1beta1 PodDisruptionBudget)"},
+		{"a kind of another version", `{"apiVersion":"policy/v2","kind":"PodDisruptionBudget","metadata":{"name":"x"}}`, "(it has, among others: policy/v2 PodDisruptionBudget)"},
 		{"no name", `{"apiVersion":"v1","kind":"Pod","metadata":{},"spec":{}}`, "Pod without a name"},
 		{"no quantity", podJSON("p", `{"containers":[{"name":"a","resources":{"requests":{"cpu":"12x"}}}]}`),
 			`Pod default/p: spec.containers[0].resources.requests[cpu]: Invalid value: "12x": is not a quantity such as 500m, 2 or 1Gi`},
@@ -60,8 +60,8 @@ func TestHostileInput(t *testing.T) {
 		{"a list of a list that is cut", `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"PodList","items":[{"metadata":{`, "is it truncated?"},
 		{"broken gzip", "\x1f\x8bnothing of the kind", "standard input: gzip: invalid header"},
 		{"a class that nobody knows", oneNode + podJSON("p", `{"priorityClassName":"gold"}`), `Pod default/p: spec.priorityClassName: Not found: "gold"`},
-		{"a pod twice", oneNode + podJSON("p", `{}`) + podJSON("p", `{}`), "pod default/p: there already is a pod of that name"},
-		{"a node twice", oneNode + oneNode, "node n1: there already is a node of that name"},
+		{"a pod twice", oneNode + twice(podJSON("p", `{}`)), "pod default/p: there already is a pod of that name"},
+		{"a node twice", twice(oneNode), "node n1: there already is a node of that name"},
 		{"another pod", oneNode + podJSON("q", `{}`), "there is no pod default/p"},
 		{"a pod at work", oneNode + podJSON("p", `{"nodeName":"n1"}`), "pod default/p is not pending: it is on node n1"},
 		{"a pod on a lost node", oneNode + podJSON("p", `{"nodeName":"n9"}`), "pod default/p is not pending: it is on node n9, which is unknown"},
@@ -89,7 +89,10 @@ func TestManyErrors(t *testing.T) {
 	}
 }
 
-func twice(s string) string { return s + s }
+// twice gives two different objects of one name.
+func twice(s string) string {
+	return s + strings.Replace(s, `"metadata":{`, `"metadata":{"uid":"other",`, 1)
+}
 
 // yamlList is a list of pods, of four lines each but for the first two lines.
 func yamlList(pods int) string {
@@ -141,7 +144,7 @@ func TestWrongUsage(t *testing.T) {
 		want string
 	}{
 		{[]string{"explain"}, "name a pod, or give --pod-file, --all-pending or --example"},
-		{[]string{"explain", "a", "b"}, `"a" is no type that can be asked about (pod, podgroup)`},
+		{[]string{"explain", "a", "b"}, `"a" is no type that can be asked about (pod, podgroup, deployment`},
 		{[]string{"explain", "a", "b", "c"}, "ask about one pod at a time"},
 		{[]string{"explain", "a/b/c", "--example"}, `"a/b/c": want NAME, TYPE/NAME or NAMESPACE/NAME`},
 		{[]string{"explain", "pod", "a/b", "--example"}, "there is no need for a type or a namespace"},
@@ -174,7 +177,7 @@ func TestWrongUsage(t *testing.T) {
 		{[]string{"explain", "--example", "-o", "xml"}, `--output: "xml": want one of go-template, go-template-file, html, json,`},
 		{[]string{"explain", "-f", "/nonexistent/dump", "p"}, `the path "/nonexistent/dump" does not exist`},
 		{[]string{"explain", "--example", "--pod-file", "/nonexistent/pod"}, `the path "/nonexistent/pod" does not exist`},
-		{[]string{"explain", "--example", "--pod-file", two}, "want one pod or workload, found 2"},
+		{[]string{"explain", "--example", "--pod-file", two, "--replicas", "2"}, "exactly one pod template"},
 		{[]string{"explain", "-f", "x,-", "--pod-file", "-"}, "-f and --pod-file cannot both be standard input"},
 		{[]string{"explain", "--example", "nosuch"}, "there is no pod shop/nosuch"},
 		{[]string{"explain", "--example", "-n", "a", "b/c"}, "pod b/c is in another namespace than -n a"},

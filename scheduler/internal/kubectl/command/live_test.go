@@ -75,8 +75,8 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// A live cluster is listed, page by page, and never written to. What may not be
-// listed is named; the rules are those of its version.
+// A live cluster is listed, page by page, and never written to. Kinds that no pod refers
+// to are not asked for; the rules are those of its version.
 func TestLiveCluster(t *testing.T) {
 	t.Setenv("KUBECONFIG", "/nonexistent")
 	s := &server{methods: map[string]int{}}
@@ -93,7 +93,7 @@ func TestLiveCluster(t *testing.T) {
 	if e.Outcome != explanation.Preempt || e.Victims[0].Name != "web" || e.KubernetesVersion != "1.36" {
 		t.Errorf("%s of %v by the rules of %s", e.Outcome, e.Victims, e.KubernetesVersion)
 	}
-	if warnings := strings.Join(e.Warnings, "\n"); !strings.Contains(warnings, "cannot list persistentvolumeclaims") || strings.Contains(warnings, "podgroups") {
+	if warnings := strings.Join(e.Warnings, "\n"); strings.Contains(warnings, "cannot list") {
 		t.Errorf("warnings:\n%s", warnings)
 	}
 	if len(s.methods) != 1 || s.methods[http.MethodGet] == 0 {
@@ -109,6 +109,12 @@ func TestLiveCluster(t *testing.T) {
 func TestLiveRefusals(t *testing.T) {
 	t.Setenv("KUBECONFIG", "/nonexistent")
 	const events = `{"kind":"EventList","apiVersion":"v1","items":[{"metadata":{"namespace":"team","name":"e"},"reason":"Preempted","message":"Preempted by pod 2 on node n1","involvedObject":{"kind":"Pod","namespace":"team","name":"old","uid":"9"},"lastTimestamp":"2026-01-01T00:00:00Z"}]}`
+	const groups = "/apis/scheduling.k8s.io/v1beta1/"
+	onlyPod := func(spec string) answering {
+		return answering{200, `{"kind":"PodList","items":[{"metadata":{"namespace":"team","name":"p","uid":"2"},"spec":{"priority":77,` + spec + `}}]}`}
+	}
+	grouped := onlyPod(`"schedulingGroup":{"podGroupName":"g"}`)
+	noBudgets := map[string]answering{"/apis/policy/v1/poddisruptionbudgets": refused(500, "InternalError", "etcd is away")}
 	for _, tc := range []struct {
 		name      string
 		otherwise map[string]answering
@@ -123,15 +129,25 @@ func TestLiveRefusals(t *testing.T) {
 		{"the second page has expired", map[string]answering{"/api/v1/pods continue": refused(410, "Expired", "too old")}, nil, ExitYes, "preemption clears node n1"},
 		{"nobody is known", map[string]answering{"/api/v1/nodes": refused(401, "Unauthorized", "Unauthorized")}, nil, ExitError, "error: list nodes: Unauthorized"},
 		{"budgets are forbidden", map[string]answering{"/apis/policy/v1/poddisruptionbudgets": refused(403, "Forbidden", "no budgets for you")}, nil,
-			ExitYes, "cannot list poddisruptionbudgets, so there are taken to be none: no budgets for you"},
-		{"groups are forbidden", map[string]answering{"/apis/scheduling.k8s.io/v1beta1/podgroups": refused(403, "Forbidden", "no groups for you")}, nil, ExitYes, "cannot list podgroups"},
+			ExitError, "the permission to list poddisruptionbudgets.policy"},
+		{"budgets fail", noBudgets, []string{"simulate", "-o", "name"}, ExitError, "list poddisruptionbudgets: etcd is away"},
+		{"budgets fail, and do not matter", noBudgets, []string{"capacity", "--priority", "0", "--requests", "cpu=1"}, ExitYes, "cannot list poddisruptionbudgets"},
+		{"quotas only warn", map[string]answering{"/api/v1/resourcequotas": refused(403, "Forbidden", "no")}, []string{"simulate", "-o", "name"}, ExitYes, "Warning: cannot list resourcequotas"},
+		{"a wrong address", map[string]answering{"/api/v1/pods": refused(404, "NotFound", "nothing here")}, []string{"who"}, ExitError, "list pods: nothing here"},
+		{"volumes matter", map[string]answering{"/api/v1/pods": onlyPod(`"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"c"}}]`)}, nil, ExitError, "list persistentvolumeclaims"},
+		{"groups are forbidden", map[string]answering{"/api/v1/pods": grouped, groups + "podgroups": refused(403, "Forbidden", "no groups for you")}, nil, ExitError, "list podgroups: no groups"},
+		{"composite groups as v1beta1", map[string]answering{
+			"/api/v1/pods":                grouped,
+			groups + "podgroups":          {200, `{"kind":"PodGroupList","items":[{"metadata":{"namespace":"team","name":"g","uid":"g"},"spec":{"priority":1,"parentCompositePodGroupName":"c","schedulingPolicy":{"gang":{"minCount":1}}}}]}`},
+			groups + "compositepodgroups": {200, `{"kind":"CompositePodGroupList","items":[{"metadata":{"namespace":"team","name":"c","uid":"c"},"spec":{"priority":77}}]}`},
+		}, []string{"explain", "podgroup/g", "-n", "team", "--kubernetes-version", "1.38"}, ExitYes, "priority 77"},
 		{"classes fail", map[string]answering{"/apis/scheduling.k8s.io/v1/priorityclasses": refused(500, "InternalError", "etcd is away")}, nil, ExitYes, "cannot list priorityclasses"},
 		{"no version", map[string]answering{"/version": refused(404, "NotFound", "nothing here")}, nil, ExitYes, "the cluster's version is not known: the rules are those of 1.37"},
 		{"an old version", map[string]answering{"/version": {200, `{"major":"1","minor":"33+","gitVersion":"v1.33.5-eks-1a2b3c4"}`}}, nil, ExitYes, "the cluster is of version 1.33: the rules are those of 1.36"},
 		{"no JSON", map[string]answering{"/api/v1/nodes": {200, "<html>a proxy's page</html>"}}, nil, ExitError, "error: list nodes: "},
 		{"no nodes", map[string]answering{"/api/v1/nodes": {200, `{"kind":"NodeList","apiVersion":"v1","items":[]}`}}, nil, ExitError, "no nodes"},
 		{"events", map[string]answering{"/api/v1/events": {200, events}}, []string{"who"}, ExitNo, "team/old"},
-		{"events are forbidden", map[string]answering{"/api/v1/events": refused(403, "Forbidden", "no events for you")}, []string{"who"}, ExitYes, "cannot list events"},
+		{"events are forbidden", map[string]answering{"/api/v1/events": refused(403, "Forbidden", "no events for you")}, []string{"who"}, ExitError, "the permission to list events"},
 		{"audit", nil, []string{"audit"}, ExitYes, "naked-pod"},
 		{"can-evict", nil, []string{"can-evict", "web", "-n", "team"}, ExitNo, "It would be evicted now, for pod team/p."},
 		{"capacity", nil, []string{"capacity", "--priority", "5", "--requests", "cpu=1"}, ExitYes, "Room for 1 as it is, and for 3 more with preemption"},

@@ -12,15 +12,15 @@ func TestNotes(t *testing.T) {
 		"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"topologyKey":"zone","namespaceSelector":{"matchLabels":{"a":"b"}}}]}},
 		"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"c"}}],"containers":[{"name":"a"}]}}`
 	input := oneNode + pending + podJSON("lost", `{"nodeName":"n9"}`) + `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s"}}` +
-		`{"apiVersion":"policy/v1beta1","kind":"PodDisruptionBudget","metadata":{"name":"b"}}`
+		`{"apiVersion":"policy/v2","kind":"PodDisruptionBudget","metadata":{"name":"b"}}`
 	_, stdout, stderr := run([]byte(input), "explain", "-f", "-", "p")
 	for _, want := range []string{
-		"passed over, as filters and preemption do not look at them here: v1 Secret",
-		"passed over, as only other versions of their API can be read: policy/v1beta1 PodDisruptionBudget",
+		"no answer depends on them: 1 (v1 Secret)",
+		"passed over because their API version is not supported: policy/v2 PodDisruptionBudget",
 		"no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected",
 		"no Namespaces in the input: affinity terms that select namespaces by label select none",
 		"1 pod is on a node that the input does not have, and does not count",
-		"no PersistentVolumeClaims in the input: the pod's volumes were not looked at",
+		"no PersistentVolumeClaims in the input: volumes are ignored",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("%q is not said\n%s%s", want, stdout, stderr)
@@ -38,7 +38,7 @@ func TestNotesOnVolumes(t *testing.T) {
 		podJSON("p", `{"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"c"}}],"containers":[{"name":"a"}]}`)
 	code, stdout, stderr := run([]byte(input), "explain", "-f", "-", "p")
 	for _, want := range []string{
-		"no CSINodes, no PersistentVolumes, no StorageClasses in the input: what was found out about the pod's volumes may be wrong",
+		"no CSINodes, no PersistentVolumes, no StorageClasses in the input: the answer may be wrong for pods with volumes",
 		// What rejects a pod as a whole is given once, not once a node.
 		`0/1 nodes are available: persistentvolumeclaim "c" not found. preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.`,
 	} {

@@ -57,7 +57,7 @@ func TestNotTriedIsSaid(t *testing.T) {
 		podJSON("devices", `{"resourceClaims":[{"name":"gpu","resourceClaimName":"gpu"}],"containers":[{"name":"a"}]}`)
 	for name, why := range map[string]string{
 		"gated": "it has scheduling gates: example.com/quota", "foreign": "it is for another scheduler: batch-scheduler",
-		"leaving": "it is being deleted", "devices": "it claims devices (spec.resourceClaims), which are not looked at here",
+		"leaving": "it is being deleted", "devices": "it claims devices (spec.resourceClaims), and its ResourceClaims, the DeviceClasses or the ResourceSlices are not in the input",
 	} {
 		code, e := explained(t, input, name)
 		if code != ExitNotTried || e.State != explanation.StateNotTried || e.StateReason != why || e.Message != "" {
@@ -65,7 +65,7 @@ func TestNotTriedIsSaid(t *testing.T) {
 		}
 	}
 	code, stdout, _ := run([]byte(input), "explain", "-f", "-", "--all-pending")
-	if code != ExitYes || !strings.Contains(stdout, "4 pending pods: not tried 4.") {
+	if code != ExitNo || !strings.Contains(stdout, "4 pending pods: not tried 4.") {
 		t.Errorf("exit code %d: %s", code, stdout)
 	}
 }
@@ -118,10 +118,10 @@ func TestVictimsOfAllKinds(t *testing.T) {
 		podJSON("p", `{"priority":100,"containers":[{"name":"a","resources":{"requests":{"cpu":"4"}}}]}`)
 	_, stdout, stderr := run([]byte(input), "explain", "-f", "-", "p")
 	for _, want := range []string{
-		"victim default/static is a static pod: its kubelet starts it again at once, so that evicting it frees nothing for long",
-		"victim default/bare has no controller: nobody creates it again",
+		"victim default/static is a static pod: only its mirror pod is deleted, so evicting it frees nothing",
+		"victim default/bare has no controller: it is not replaced",
 		"victim default/db-0 belongs to StatefulSet o: it comes back under its own name once it is gone for good, and only where its volumes can be attached",
-		"victim default/going is on its way out already",
+		"victim default/going is already terminating",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("%q is not said\n%s%s", want, stdout, stderr)
@@ -176,7 +176,7 @@ func TestNamedAsToKubectl(t *testing.T) {
 		{nil, all}, {[]string{"-A"}, all}, {[]string{"-n", "ops"}, "patient"}, {[]string{"-n", "ml"}, ""}, {[]string{"-n", "nosuch"}, ""},
 		{[]string{"-n", "team", "-l", "app"}, "urgent middle"}, {[]string{"-l", "app!=urgent", "-n", "team"}, "giant polite middle small"},
 	} {
-		if got := queue(tc.args...); got != tc.want {
+		if got, _, _ := strings.Cut(queue(tc.args...), "Warning: "); got != tc.want {
 			t.Errorf("%v: %q, want %q", tc.args, got, tc.want)
 		}
 	}

@@ -18,20 +18,22 @@ import (
 	"example.com/preemption/scheduler/internal/kubectl/explain"
 	"example.com/preemption/scheduler/internal/kubectl/page"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/terminal"
 	"example.com/preemption/scheduler/internal/kubectl/text"
 )
 
 // An output is the format asked for with -o.
 type output struct {
-	out     io.Writer
-	format  string // "" and wide are for people, html is a page
-	printer printers.ResourcePrinter
+	out, errOut io.Writer
+	progress    *progress
+	format      string // "" and wide are for people, html is a page
+	printer     printers.ResourcePrinter
 }
 
 // output checks the format. Besides those of kubectl there may be formats of the
 // command's own.
 func (o *source) output(own ...string) (*output, error) {
-	out := &output{out: o.Out, format: *o.print.OutputFormat}
+	out := &output{out: o.Out, errOut: o.ErrOut, progress: o.progress, format: *o.print.OutputFormat}
 	template := o.print.TemplatePrinterFlags.TemplateArgument
 	switch {
 	case out.format == "" && (template == nil || *template == ""), out.format == "wide", slices.Contains(own, out.format):
@@ -57,6 +59,23 @@ func (o *output) structured() bool { return o.printer != nil }
 
 func (o *output) object(x runtime.Object) error { return o.printer.PrintObj(x, o.out) }
 
+// print writes an answer. Formats that may leave its warnings out get them on stderr.
+func (o *output) print(answer runtime.Object, names []podName, warnings []string, asText func() error) error {
+	o.progress.done()
+	if !o.structured() {
+		return asText()
+	}
+	if !slices.Contains([]string{"json", "yaml", "kyaml"}, o.format) {
+		for _, w := range warnings {
+			fmt.Fprintln(o.errOut, "Warning:", terminal.Line(w))
+		}
+	}
+	if o.format == "name" {
+		return o.names(names)
+	}
+	return o.object(answer)
+}
+
 // podName is a pod to name.
 type podName struct{ namespace, name string }
 
@@ -72,13 +91,14 @@ func victimNames(victims []explanation.Victim) []podName {
 func (o *output) names(pods []podName) error {
 	seen := map[podName]bool{}
 	for _, p := range pods {
+		p.name, _, _ = strings.Cut(p.name, "~") // a replacement goes by the pod that it replaces
 		if seen[p] {
 			continue
 		}
 		seen[p] = true
 		x := &metav1.PartialObjectMetadata{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: p.name},
+			ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: terminal.Line(p.name)},
 		}
 		if err := o.object(x); err != nil {
 			return err
@@ -88,16 +108,25 @@ func (o *output) names(pods []podName) error {
 }
 
 func (o *explainOptions) printReport(ctx context.Context, s *situation.Situation, r *explain.Report, out *output) error {
-	o.progress.done()
-	switch {
-	case out.format == "html":
-		return page.Write(ctx, o.Out, s, r)
-	case out.format == "name":
-		return out.names(victimNames(r.Victims))
-	case out.structured():
-		return out.object(&r.Explanation)
+	for _, note := range s.Notes {
+		if !slices.Contains(r.Warnings, note) {
+			r.Warnings = append(r.Warnings, note)
+		}
 	}
-	return o.text(s).Report(r)
+	for _, note := range s.Plugins.Ignored(r.Pod) {
+		if slices.Contains(r.Warnings, note) {
+			s.Note("%s", note)
+		}
+	}
+	if r.State == explanation.StateNotTried {
+		s.Note("the scheduler does not try the pod: %s", r.StateReason)
+	}
+	return out.print(&r.Explanation, victimNames(r.Victims), s.Notes, func() error {
+		if out.format == "html" {
+			return page.Write(ctx, o.Out, s, r)
+		}
+		return o.text(s).Report(r)
+	})
 }
 
 func (o *explainOptions) text(s *situation.Situation) *text.Printer {
@@ -119,18 +148,18 @@ func (o *source) text(s *situation.Situation) *text.Printer {
 	return p
 }
 
-func isTerminal(w any) bool {
-	f, ok := w.(*os.File)
+func isTerminal(w io.Writer) bool {
+	f, ok := terminal.Raw(w).(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
 // width is that of the terminal, or what COLUMNS says in its place; what is no
 // terminal has no width.
-func width(w any) int {
+func width(w io.Writer) int {
 	if n, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && n > 0 {
 		return n
 	}
-	f, ok := w.(*os.File)
+	f, ok := terminal.Raw(w).(*os.File)
 	if !ok {
 		return 0
 	}

@@ -27,7 +27,7 @@ var (
 func (o *policy) addPolicyFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.victims, "victims", "", "How to choose victims: reprieve, as kube-scheduler, or best.")
-	f.StringVar(&o.budgets, "budgets", "", "What budgets mean: as-upstream, exact (violations are counted exactly) or respected (none is violated).")
+	f.StringVar(&o.budgets, "budgets", "", "How PDBs are treated: as-upstream, exact (violations are counted exactly) or respected (none is violated).")
 }
 
 func (o *policy) validate() error {
@@ -43,7 +43,12 @@ func (o *policy) validate() error {
 // apply makes the evaluator follow the policy.
 func (o *policy) apply(s *situation.Situation) {
 	e := &s.Evaluator
-	e.Victims, e.Budgets = victimPolicies[o.victims], budgetPolicies[o.budgets]
+	if o.victims != "" {
+		e.Victims = victimPolicies[o.victims]
+	}
+	if o.budgets != "" {
+		e.Budgets = budgetPolicies[o.budgets]
+	}
 	if e.Victims != preemption.VictimsReprieve || e.Budgets != preemption.BudgetsAsUpstream {
 		e.Contrast = true
 		s.Notes = append(s.Notes, fmt.Sprintf("this is not what kube-scheduler does: it was asked for victims %v, budgets %v", e.Victims, e.Budgets))

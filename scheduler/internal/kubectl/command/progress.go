@@ -5,6 +5,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"example.com/preemption/scheduler/internal/kubectl/terminal"
 )
 
 // patience is how long nothing is said.
@@ -23,7 +25,7 @@ type progress struct {
 
 func newProgress(w io.Writer) *progress {
 	if isTerminal(w) {
-		return &progress{out: w}
+		return &progress{out: terminal.Raw(w)}
 	}
 	return &progress{}
 }

@@ -1,107 +1,92 @@
 package command
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
-func newList(warnings []string) *explanation.List {
-	return &explanation.List{
-		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.ListKind},
-		Items:    []explanation.Explanation{},
-		Warnings: append(slices.Clone(warnings), "each pod that fits was taken to go to the first node that takes it; scoring may choose another"),
+// explainQueue plays the cluster out and explains the pods that the queue asks about.
+func (o *explainOptions) explainQueue(ctx context.Context, s *situation.Situation, q explain.Queue, out *output) error {
+	switch {
+	case out.format == "html":
+		return errors.New("-o html is there for one pod")
+	case o.minPriority:
+		return errors.New("--min-priority is about one pod, not several")
 	}
-}
-
-// explainAll goes through the queue, all of it, and shows the pods that the flags
-// ask for.
-func (o *explainOptions) explainAll(ctx context.Context, s *situation.Situation, out *output) error {
-	list := newList(s.Notes)
-	pods, leftOut := explain.Pending(s)
-	for _, x := range leftOut {
-		p := s.Cluster.Pod(x.Namespace, x.Name)
-		if p != nil && o.wanted(p.Namespace, p.Labels) {
-			list.LeftOut = append(list.LeftOut, x)
-		}
-	}
-	return o.each(s, list, out, len(pods), func(each func(*explain.Report) error) error {
-		return explain.Queue(ctx, s, func(r *explain.Report) error {
-			if !o.wanted(r.Pod.Namespace, r.Pod.Labels) {
-				return nil
-			}
-			return each(r)
-		})
-	})
-}
-
-// explainReplicas decides on several pods of one kind, one after another.
-func (o *explainOptions) explainReplicas(ctx context.Context, s *situation.Situation, pod *preemption.Pod, n int, changes []situation.Change, out *output) error {
-	if o.minPriority {
-		return fmt.Errorf("--min-priority is about one pod, not %d", n)
-	}
-	pod, err := explain.Change(s, pod, changes)
-	if err != nil {
-		return fmt.Errorf("--what-if: %w", err)
-	}
-	list := newList(s.Notes)
-	return o.each(s, list, out, n, func(each func(*explain.Report) error) error {
-		return explain.Replicas(ctx, s, pod, n, each)
-	})
-}
-
-// each collects the reports, prints them as the flags say, and gives the answer.
-// Details are printed as they come; a list has to be complete.
-func (o *explainOptions) each(s *situation.Situation, list *explanation.List, out *output, total int, run func(func(*explain.Report) error) error) error {
-	if out.format == "html" {
-		return fmt.Errorf("-o html is there for one pod")
-	}
-	text := o.text(s)
-	said, verdict := 0, error(nil)
-	o.progress.say(fmt.Sprintf("pod 1 of %d", total))
-	err := run(func(r *explain.Report) error {
-		if a := answer(r.State, r.Outcome); a != nil {
-			verdict = errNo
-		}
-		list.Items = append(list.Items, r.Explanation)
-		o.progress.say(fmt.Sprintf("pod %d of %d", len(list.Items)+1, total))
-		if !o.steps || out.structured() {
-			return nil
-		}
-		o.progress.done()
-		if said++; said > 1 {
-			fmt.Fprintln(o.Out, "\n---")
-		}
-		return text.Report(r)
-	})
+	q.Steps = o.steps && !out.structured()
+	q.Detailed = q.Steps || out.structured() && out.format != "name"
+	reports, list, err := q.Explain(ctx, s)
 	if err != nil {
 		return err
 	}
-	o.progress.done()
-	switch {
-	case out.format == "name":
-		var names []podName
-		for i := range list.Items {
-			names = append(names, victimNames(list.Items[i].Victims)...)
+	return o.printList(s, reports, list, out)
+}
+
+func (o *explainOptions) printList(s *situation.Situation, reports []*explain.Report, list *explanation.List, out *output) error {
+	var names []podName
+	for i := range list.Items {
+		names = append(names, victimNames(list.Items[i].Victims)...)
+	}
+	if o.podFile != "" || o.allPending && o.namespace() == "" && o.selector == "" {
+		for _, v := range list.OtherVictims {
+			names = append(names, podName{v.Namespace, v.Name})
 		}
-		err = out.names(names)
-	case out.structured():
-		err = out.object(list)
-	default:
-		if said > 0 {
+	}
+	err := out.print(list, names, list.Warnings, func() error {
+		for i := 0; o.steps && i < len(reports); i++ {
+			if err := o.text(s).Report(reports[i]); err != nil {
+				return err
+			}
 			fmt.Fprintln(o.Out, "\n---")
 		}
-		err = text.Queue(list)
+		return o.text(s).Queue(list)
+	})
+	return cmp.Or(err, o.listAnswer(list))
+}
+
+// listAnswer is yes if all pods get a node. The queues of other schedulers count only if
+// this one has nothing to try.
+func (o *explainOptions) listAnswer(list *explanation.List) error {
+	unplaced := func(e explanation.Explanation) bool {
+		return e.State == explanation.StateNoHelp || e.State == explanation.StateNotTried
 	}
-	if err == nil {
-		err = verdict
+	waits := func(x explanation.LeftOut) bool {
+		foreign := o.allPending && len(list.Items) > 0 && strings.HasPrefix(x.Reason, situation.OtherScheduler)
+		return !foreign && x.Reason != situation.BeingDeleted
 	}
-	return err
+	if !explain.AllCreated(list.Consequences) || slices.ContainsFunc(list.Items, unplaced) || slices.ContainsFunc(list.LeftOut, waits) {
+		return errNo
+	}
+	return nil
+}
+
+// explainPlayed is for one pod whose fate takes more than one cycle to tell: its workload
+// exists, a quota refuses it, or nodes are drained or fail.
+func (o *explainOptions) explainPlayed(ctx context.Context, s *situation.Situation, q explain.Queue, whatIf *explanation.WhatIf, out *output) error {
+	if out.format == "html" || o.minPriority {
+		return errors.New("-o html and --min-priority are about one scheduling cycle: they do not go with a drain, a failure, a pod that a quota refuses, " +
+			"or a workload that exists (--replicas 1 asks about one more pod)")
+	}
+	q.Detailed, q.Steps = true, true
+	reports, list, err := q.Explain(ctx, s)
+	if err != nil {
+		return err
+	}
+	if len(reports) != 1 {
+		return o.printList(s, reports, list, out)
+	}
+	r := reports[0]
+	for _, b := range list.BrokenBudgets {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("PDB %s/%s is broken; simulate tells how", b.Namespace, b.Name))
+	}
+	r.WhatIf = whatIf
+	return cmp.Or(o.printReport(ctx, s, r, out), o.listAnswer(list))
 }

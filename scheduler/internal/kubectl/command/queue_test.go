@@ -80,7 +80,7 @@ func TestQueue(t *testing.T) {
 		"small: fits n3",
 		// n3 is taken by small, its equal; but n2 has room to spare once web-2, which
 		// is on its way out, is gone and old has come.
-		"late: preempt n2 -web-2 violating",
+		"late: preempt n2", // it evicts nothing itself
 		"last: unhelpful",
 	}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {

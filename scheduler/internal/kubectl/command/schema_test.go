@@ -170,8 +170,8 @@ func TestFindingsAreDocumented(t *testing.T) {
 		cases.Write(data)
 	}
 	for _, id := range audit.IDs() {
-		if !strings.Contains(string(docs), "\n**`"+id+"`**") {
-			t.Errorf("docs/kubectl.md has no paragraph about %s", id)
+		if !strings.Contains(string(docs), "\n| **`"+id+"`**") {
+			t.Errorf("docs/kubectl.md has no row about %s", id)
 		}
 		if !strings.Contains(cases.String(), `"id": "`+id+`"`) {
 			t.Errorf("no case has %s", id)

@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -44,7 +45,14 @@ func served(t *testing.T, version string, dump []byte) string {
 	}
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
+		rest, namespaced := strings.CutPrefix(r.URL.Path, "/api/v1/namespaces/")
+		if namespaced {
+			r.URL.Path = "/api/v1/" + path.Base(rest)
+		}
 		list, known := lists[r.URL.Path]
+		list = slices.DeleteFunc(slices.Clone(list), func(x map[string]any) bool {
+			return namespaced && x["metadata"].(map[string]any)["namespace"] != path.Dir(rest)
+		})
 		switch {
 		case r.Method != http.MethodGet:
 			t.Errorf("%s %s", r.Method, r.URL)
@@ -105,7 +113,7 @@ items:
 - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: my-pod}, spec: {priority: 10, containers: [{name: a, resources: {requests: {cpu: "3"}}}]}}
 - {apiVersion: v1, kind: Pod, metadata: {namespace: my-namespace, name: my-pod}, spec: {priority: 10, containers: [{name: a, resources: {requests: {cpu: "3"}}}]}}
 - {apiVersion: v1, kind: Pod, metadata: {namespace: shop, name: web-1}, spec: {nodeName: worker-1, priority: 1, containers: [{name: a, resources: {requests: {cpu: "3"}}}]}}
-- {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web-1, labels: {app: web}}, spec: {nodeName: worker-2, priority: 1, containers: [{name: a, resources: {requests: {cpu: "3"}}}]}}
+- {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web-1, labels: {app: web, pod-template-hash: h}, ownerReferences: [{kind: ReplicaSet, name: web-h, controller: true}]}, spec: {nodeName: worker-2, priority: 1, containers: [{name: a, resources: {requests: {cpu: "3"}}}]}}
 `
 
 const exampleDeployment = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: a, resources: {requests: {cpu: "1"}}}]}}}}`
@@ -113,13 +121,9 @@ const exampleDeployment = `{apiVersion: apps/v1, kind: Deployment, metadata: {na
 // Every command line of the help texts and of the docs runs as it is written, against
 // a live cluster or a file: none is a mistake, and none ends in an error.
 func TestDocumentedCommands(t *testing.T) {
-	docs := ""
-	for _, file := range []string{"../../../README.md", docsFile} {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		docs += string(data)
+	docs, err := os.ReadFile(docsFile)
+	if err != nil {
+		t.Fatal(err)
 	}
 	api := served(t, "v1.37.1", []byte(exampleCluster))
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "config"))
@@ -142,7 +146,7 @@ func TestDocumentedCommands(t *testing.T) {
 	fromHelp := len(lines)
 	// In the docs capitals stand for what users put there.
 	stands := strings.NewReplacer("NAMESPACE", "my-namespace", "podgroup/NAME", "podgroup/training", "FILE", "pod.yaml", "priority=N", "priority=7", "class C", "class urgent", "replicas N", "replicas 2", "-f -", "-f dump.json")
-	for _, span := range regexp.MustCompile("`(?:kubectl preemption )?((?:explain|can-evict|capacity|simulate|who|audit|version) [^`]+|who|audit|simulate|version)`").FindAllStringSubmatch(docs, -1) {
+	for _, span := range regexp.MustCompile("`(?:kubectl preemption )?((?:explain|can-evict|capacity|simulate|who|audit|version) [^`]+|who|audit|simulate|version)`").FindAllStringSubmatch(string(docs), -1) {
 		line := stands.Replace(span[1])
 		if strings.HasPrefix(line, "can-evict") {
 			line = strings.Replace(line, "POD", "web-1", 1)
@@ -165,16 +169,19 @@ func TestDocumentedCommands(t *testing.T) {
 }
 
 // The command that makes a dump asks for all kinds that are read, in the help and in
-// the README.
+// the manual.
 func TestDumpCommand(t *testing.T) {
-	readme, err := os.ReadFile("../../../README.md")
+	readme, err := os.ReadFile(docsFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	joined := func(s string) string { return strings.Join(strings.Fields(strings.ReplaceAll(s, "\\\n", "")), "") }
 	asked := joined(dumpCommand)
+	if strings.Contains(dumpCommand, "\n ") {
+		t.Error("a shell splits the list of types at an indented line")
+	}
 	if !strings.Contains(joined(string(readme)), asked) {
-		t.Errorf("README.md has another command than the help: %s", asked)
+		t.Errorf("docs/kubectl.md has another command than the help: %s", asked)
 	}
 	names := map[string]string{"PersistentVolume": "pv", "PersistentVolumeClaim": "pvc", "PodDisruptionBudget": "pdb", "PriorityClass": "priorityclasses", "RuntimeClass": "runtimeclasses", "StorageClass": "storageclasses"}
 	for kind := range paths {

@@ -52,7 +52,7 @@ func TestSimulateFlags(t *testing.T) {
 		evicted     string
 		says        string // in the warnings
 	}{
-		{"nothing pending", fullNode(), nil, ExitYes, "", "most is left"},
+		{"nothing pending", fullNode(), nil, ExitYes, "", "no PodDisruptionBudgets"},
 		{"all that is pending", fullNode() + pending, nil, ExitYes, "default/new-a default/new-b", ""},
 		{"pod file", fullNode(), []string{"--pod-file", urgent}, ExitYes, "default/new-a default/new-b", ""},
 		{"pod file in the place of a pending pod", fullNode() + pending, []string{"--pod-file", urgent}, ExitYes, "default/new-a default/new-b", ""},
@@ -123,7 +123,7 @@ func TestSimulateFormats(t *testing.T) {
 		}
 	}
 	thrash := []string{"simulate", "-f", "testdata/thrash.yaml", "-o"}
-	if code, stdout, _ := run(nil, append(thrash, "jsonpath={.end} {.cycle.periodSeconds} {.cycle.pods[*].name}")...); code != ExitNo || stdout != "repeats 10 b" {
+	if code, stdout, _ := run(nil, append(thrash, "jsonpath={.end} {.cycle.periodSeconds} {.cycle.pods[*].name}")...); code != ExitNo || stdout != "repeats 30 a b" {
 		t.Errorf("what repeats: exit code %d, %q", code, stdout)
 	}
 	// By 1.38 the first one stays.
@@ -132,30 +132,5 @@ func TestSimulateFormats(t *testing.T) {
 	}
 	if code, _, stderr := run(nil, args("-o", "html")...); code != ExitError || !strings.Contains(stderr, "--output") {
 		t.Errorf("-o html: exit code %d: %s", code, stderr)
-	}
-}
-
-// What the simulation does not look at is said, by simulate and by the line of
-// explain, which says nothing where the simulation does not bear the decision out.
-func TestSimulationSaysWhatItOverlooks(t *testing.T) {
-	apart := `{"priority":100,"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":` +
-		`[{"topologyKey":"kubernetes.io/hostname","labelSelector":{"matchLabels":{"app":"web"}}}]}},` +
-		`"containers":[{"name":"a","resources":{"requests":{"cpu":%q}}}]}`
-	node := strings.Replace(oneNode, `"name":"n1"`, `"name":"n1","labels":{"kubernetes.io/hostname":"n1"}`, 1)
-	web := `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"default","name":"web","uid":"web","labels":{"app":"web"}},` +
-		`"spec":{"nodeName":"n1","priority":10,"containers":[{"name":"a","resources":{"requests":{"cpu":"2"}}}]}}`
-	for _, tc := range []struct{ name, cpu, line string }{
-		{"only for the affinity", "1", "where the victims would go is not known: a simulation, which does not look at affinity between pods, topology spread and volumes, comes to another decision"},
-		{"for room", "3", "where the victims would go: gone for good: default/web; not looked at: spec.affinity.podAntiAffinity of default/p"},
-	} {
-		input := []byte(node + web + podJSON("p", fmt.Sprintf(apart, tc.cpu)))
-		_, stdout, stderr := run(input, "explain", "-f", "-", "p")
-		if !strings.Contains(stdout, "  - "+tc.line+"\n") {
-			t.Errorf("%s: %s%s", tc.name, stdout, stderr)
-		}
-		_, stdout, stderr = run(input, "simulate", "-f", "-")
-		if !strings.Contains(stdout, "  - the simulation does not look at spec.affinity.podAntiAffinity of default/p\n") {
-			t.Errorf("%s: %s%s", tc.name, stdout, stderr)
-		}
 	}
 }

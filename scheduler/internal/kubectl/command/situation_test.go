@@ -184,7 +184,7 @@ func TestFormats(t *testing.T) {
 		{[]string{"explain", "--example", "-o", "jsonpath={.victims[*].name}"}, "logs-node-c search-2"},
 		{[]string{"explain", "--example", "-o", "go-template={{.state}}"}, "would-preempt"},
 		{[]string{"explain", "--example", "--template={{.node}}"}, "node-c"},
-		{[]string{"explain", "--example", "--all-pending", "-o", "name"}, "pod/logs-node-c\npod/search-2\n"},
+		{[]string{"explain", "--example", "--all-pending", "-o", "name"}, "pod/logs-node-c\npod/search-2\npod/report\n"},
 		{[]string{"who", "-f", "testdata/past.yaml", "-n", "shop", "-o", "name"}, "pod/web-7d9f8c6b5d-abcde\npod/web-7d9f8c6b5d-zzzzz\n"},
 		{[]string{"can-evict", "search-2", "--example", "-o", "name"}, "pod/checkout\n"},
 		{[]string{"explain", "podgroup/training", "-n", "ml", "-f", "testdata/gangs.yaml", "-o", "jsonpath={.state}"}, "would-preempt"},

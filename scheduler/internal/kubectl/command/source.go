@@ -7,12 +7,10 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
-	"k8s.io/client-go/kubernetes"
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
@@ -28,15 +26,17 @@ type source struct {
 	config *genericclioptions.ConfigFlags
 	print  *genericclioptions.PrintFlags
 
-	files         []string
-	recursive     bool
-	example       bool
-	noColor       bool
-	version       string
-	scheduler     string
-	allNamespaces bool
-	selector      string
+	files           []string
+	recursive       bool
+	example         bool
+	noColor         bool
+	version         string
+	scheduler       string
+	schedulerConfig string
+	allNamespaces   bool
+	selector        string
 
+	manifestFlags
 	progress *progress
 }
 
@@ -71,7 +71,9 @@ func (o *source) addFlags(cmd *cobra.Command, several bool, formats string) {
 
 // addSchedulerFlag adds the flag of the commands that tell what a scheduler does.
 func (o *source) addSchedulerFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.scheduler, "scheduler-name", v1.DefaultSchedulerName, "The scheduler that is asked about: it tries the pods whose spec.schedulerName this is.")
+	f := cmd.Flags()
+	f.StringVar(&o.scheduler, "scheduler-name", "", "The scheduler to predict, as in spec.schedulerName. Defaults to the only profile of --scheduler-config, else default-scheduler.")
+	f.StringVar(&o.schedulerConfig, "scheduler-config", "", "A KubeSchedulerConfiguration with the scheduler's scoring strategy and preemption policy.")
 }
 
 // validate checks that the flags go together.
@@ -88,7 +90,7 @@ func (o *source) validate() error {
 	if _, err := preemption.ParseRelease(o.version); err != nil {
 		return fmt.Errorf("--kubernetes-version: %q: want %s", o.version, listReleases("or"))
 	}
-	return nil
+	return o.validateManifestFlags()
 }
 
 // namespace is that of -n, "" if it is not given.
@@ -125,80 +127,61 @@ func (o *source) wanted(namespace string, of map[string]string) bool {
 	return err == nil && selector.Matches(labels.Set(of))
 }
 
-// situation reads the cluster from where the flags say.
-func (o *source) situation(ctx context.Context) (*situation.Situation, error) {
-	c, notes, version, err := o.contents(ctx)
+// situation reads the cluster, the manifest and the scheduler's configuration.
+func (o *source) situation(ctx context.Context, q live.Question) (s *situation.Situation, err error) {
+	var config situation.Config
+	if o.schedulerConfig != "" {
+		if config, err = situation.ReadConfig(o.schedulerConfig, o.scheduler); err != nil {
+			return nil, fmt.Errorf("--scheduler-config: %w", err)
+		}
+		o.scheduler = config.Profile.SchedulerName
+	}
+	if q.Manifest, err = o.manifest(); err != nil {
+		return nil, err
+	}
+	version := ""
+	c, err := o.contents(func(r *live.Reader) {
+		if r.Scheduling(ctx, q); !r.Contents.Unread("nodes") {
+			version = r.Version(ctx)
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
-	release, note := o.rules(version)
+	if o.example {
+		version = preemption.Release137.String()
+	}
+	release, note := o.rules(cmp.Or(version, situation.KubeletVersion(c)))
+	notes := c.Warnings()
 	if note != "" {
 		notes = append(notes, note)
 	}
-	s, err := situation.New(c, release)
-	if err != nil {
+	if s, err = situation.New(c, release, q.Manifest, config); err != nil {
 		return nil, err
 	}
-	s.Notes = append(notes, s.Notes...)
-	s.Scheduler = cmp.Or(o.scheduler, s.Scheduler)
+	s.Notes, s.Scheduler, s.Progress = append(notes, s.Notes...), cmp.Or(o.scheduler, s.Scheduler), o.progress.say
 	return s, nil
 }
 
-// contents reads the objects, and tells what could not be read and the version of
-// the cluster, "" if it is not known.
-func (o *source) contents(ctx context.Context) (c *dump.Contents, notes []string, version string, err error) {
-	if len(o.files) == 0 && !o.example {
-		return o.fetch(ctx)
+// contents reads the dump, or else lets list read the live cluster.
+func (o *source) contents(list func(*live.Reader)) (*dump.Contents, error) {
+	o.progress.say("reading the cluster")
+	switch c := (&dump.Contents{}); {
+	case o.example:
+		return c, example.Read(c)
+	case len(o.files) > 0:
+		return c, c.Files(o.files, o.recursive, o.In)
 	}
-	c = &dump.Contents{}
-	o.progress.say("reading")
-	if o.example {
-		return c, nil, preemption.Release137.String(), example.Read(c)
-	}
-	if err := c.Files(o.files, o.recursive, o.In); err != nil {
-		return nil, nil, "", err
-	}
-	return c, nil, situation.KubeletVersion(c), nil
-}
-
-func (o *source) fetch(ctx context.Context) (*dump.Contents, []string, string, error) {
 	config, err := o.config.ToRESTConfig()
 	if err != nil {
-		return nil, nil, "", err
+		return nil, err
 	}
-	client, err := kubernetes.NewForConfig(config)
+	r, err := live.NewReader(config)
 	if err != nil {
-		return nil, nil, "", err
+		return nil, err
 	}
-	o.progress.say("reading the cluster")
-	c, notes, err := live.Fetch(ctx, client)
-	if err != nil {
-		return nil, nil, "", err
-	}
-	if v, err := client.Discovery().ServerVersion(); err == nil {
-		return c, notes, v.GitVersion, nil
-	}
-	return c, notes, "", nil
-}
-
-// newPod reads a pod that does not exist yet, and how many of it there are to be:
-// replicas, or if that is 0 what the manifest says.
-func (o *source) newPod(s *situation.Situation, file string, replicas int) (*preemption.Pod, int, error) {
-	t, err := dump.ReadTemplate(file, o.In, o.namespace())
-	if err != nil {
-		return nil, 0, err
-	}
-	if ns := o.namespace(); ns != "" && t.Pod.Namespace != ns {
-		return nil, 0, fmt.Errorf("the namespace of the manifest is %q, that of -n %q: give -n %s", t.Pod.Namespace, ns, t.Pod.Namespace)
-	}
-	if replicas == 0 {
-		replicas = t.Replicas
-	}
-	if replicas == 0 {
-		return nil, 0, fmt.Errorf("%s has no replicas: give --replicas N", t.Workload)
-	}
-	pod, err := s.Add(t.Pod)
-	return pod, replicas, err
+	list(r)
+	return r.Contents, nil
 }
 
 // rules are those that the flag says, which has been validated, else those of the

@@ -1,22 +1,46 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
+
+	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
 // A target is what a command is asked about.
 type target struct {
-	group     bool   // a pod group, else a pod
+	kind      string
+	prefix    string // what stood before a slash
 	namespace string // "" if it is not said
 	name      string
 }
 
-// targetTypes are the names that kubectl has for what can be asked about.
-var targetTypes = map[string]bool{ // whether it is a group
-	"pod": false, "pods": false, "po": false,
-	"podgroup": true, "podgroups": true, "podgroups.scheduling.k8s.io": true,
+// targetKinds maps the kinds that can be asked about to their short names.
+var targetKinds = map[string]string{
+	"Pod": "po", "PodGroup": "", "Deployment": "deploy", "ReplicaSet": "rs", "StatefulSet": "sts", "DaemonSet": "ds", "Job": "",
+	"CronJob": "cj", "ReplicationController": "rc", "Rollout": "ro", "JobSet": "", "PyTorchJob": "", "TFJob": "", "MPIJob": "",
+	"RayCluster": "", "LeaderWorkerSet": "lws",
+}
+
+// kindNamed accepts kubectl's names for a kind, with or without its API group.
+func kindNamed(name string) (string, bool) {
+	name, _, _ = strings.Cut(strings.ToLower(name), ".")
+	for kind, short := range targetKinds {
+		if strings.EqualFold(strings.TrimSuffix(name, "s"), kind) || name == short && short != "" {
+			return kind, true
+		}
+	}
+	return "", false
+}
+
+// preferPod reads jobs/x as NAMESPACE/NAME if there is such a pod.
+func (o *source) preferPod(s *situation.Situation, t target) target {
+	if t.kind != "Pod" && t.kind != "PodGroup" && cmp.Or(o.namespace(), t.prefix) == t.prefix && s.Cluster.Pod(t.prefix, t.name) != nil {
+		return target{kind: "Pod", namespace: t.prefix, name: t.name}
+	}
+	return t
 }
 
 // parseTarget reads NAME, TYPE/NAME, TYPE NAME or NAMESPACE/NAME.
@@ -25,29 +49,29 @@ func parseTarget(args []string) (target, error) {
 		return target{}, errors.New("name a pod")
 	}
 	if len(args) == 2 {
-		group, known := targetTypes[strings.ToLower(args[0])]
+		kind, known := kindNamed(args[0])
 		if !known {
-			return target{}, fmt.Errorf("%q is no type that can be asked about (pod, podgroup); for several pods, ask one after another or use --all-pending with -l", args[0])
+			return target{}, fmt.Errorf("%q is no type that can be asked about (pod, podgroup, deployment, job and other workloads); for several pods, ask one after another or use --all-pending with -l", args[0])
 		}
 		if strings.Contains(args[1], "/") {
 			return target{}, fmt.Errorf("%q: there is no need for a type or a namespace before the name when the type is given as well", args[1])
 		}
-		return target{group: group, name: args[1]}, nil
+		return target{kind: kind, name: args[1]}, nil
 	}
 	if len(args) > 2 {
 		return target{}, errors.New("ask about one pod at a time, or use --all-pending with -l")
 	}
 	before, name, ok := strings.Cut(args[0], "/")
 	if !ok {
-		return target{name: args[0]}, nil
+		return target{kind: "Pod", name: args[0]}, nil
 	}
 	if name == "" || before == "" || strings.Contains(name, "/") {
 		return target{}, fmt.Errorf("%q: want NAME, TYPE/NAME or NAMESPACE/NAME", args[0])
 	}
-	if group, known := targetTypes[strings.ToLower(before)]; known {
-		return target{group: group, name: name}, nil
+	if kind, known := kindNamed(before); known {
+		return target{kind: kind, prefix: before, name: name}, nil
 	}
-	return target{namespace: before, name: name}, nil
+	return target{kind: "Pod", namespace: before, name: name}, nil
 }
 
 // target reads the arguments and says in which namespace to look.

@@ -2,10 +2,15 @@ package dump
 
 import (
 	"bytes"
+	"errors"
+	"io"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"testing"
 
+	v1 "k8s.io/api/core/v1"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
 	"example.com/preemption/scheduler/internal/kubectl/dump/dumptest"
@@ -52,4 +57,32 @@ func inUse() uint64 {
 	var s runtime.MemStats
 	runtime.ReadMemStats(&s)
 	return s.HeapInuse
+}
+
+// BenchmarkSplit compares our splitting of a list with apimachinery's, which is the reason
+// for having our own. The peak is the heap that the process took, so run each alone.
+func BenchmarkSplit(b *testing.B) {
+	file := os.Getenv("DUMP")
+	if file == "" {
+		b.Skip("needs DUMP=FILE")
+	}
+	for name, read := range map[string]func(*Contents, io.Reader) error{
+		"ours": func(c *Contents, r io.Reader) error { return c.Read(r, file) },
+		"apimachinery": func(_ *Contents, r io.Reader) error {
+			var list v1.PodList // other kinds decode into pods too, mostly empty
+			return utilyaml.NewYAMLOrJSONDecoder(r, 4096).Decode(&list)
+		},
+	} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				f, err := os.Open(file)
+				if err = errors.Join(err, read(&Contents{}, f), f.Close()); err != nil {
+					b.Fatal(err)
+				}
+			}
+			var s runtime.MemStats
+			runtime.ReadMemStats(&s)
+			b.ReportMetric(float64(s.HeapSys)/1e6, "peak-MB")
+		})
+	}
 }

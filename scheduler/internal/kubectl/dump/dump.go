@@ -12,9 +12,13 @@ import (
 	"io"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	v1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"example.com/preemption/kube"
@@ -26,36 +30,54 @@ type Contents struct {
 	Cluster kube.Objects
 	Plugins scheduler.Objects
 	// LimitRanges and RuntimeClasses are for pods that do not exist yet.
-	LimitRanges    []*v1.LimitRange
-	RuntimeClasses []*nodev1.RuntimeClass
+	LimitRanges            []*v1.LimitRange
+	RuntimeClasses         []*nodev1.RuntimeClass
+	ResourceQuotas         []*v1.ResourceQuota
+	ResourceClaimTemplates []*resourcev1.ResourceClaimTemplate
+	// The workloads say what controllers do about evicted pods.
+	Deployments  []*appsv1.Deployment
+	ReplicaSets  []*appsv1.ReplicaSet
+	StatefulSets []*appsv1.StatefulSet
+	DaemonSets   []*appsv1.DaemonSet
+	Jobs         []*batchv1.Job
 	// Events tell of past preemptions.
 	Events []Event
 	// Namespace is that of objects that name none, "" for "default".
 	Namespace string
-	// Live says that they were asked of a cluster: what is not there does not exist.
+	// Live says that they were asked of a cluster: what is neither there nor unread
+	// does not exist, or does not matter to the question.
 	Live bool
 
 	// other counts the objects that are not read, by kind.
 	other map[schema.GroupVersionKind]int
-	// seen are the names of objects of which there is one.
-	seen map[identity]place
-}
+	seen  map[identity]sighting
+	// unread maps the resources that could not be listed to the cause.
+	unread     map[string]error
+	validation validation
 
-type identity struct{ kind, namespace, name string }
+	skippedDirs, foreignFiles, otherFiles, skippedLines, changed tally
+}
 
 // Files reads the files, directories and addresses of that name; "-" is the
 // reader.
 func (c *Contents) Files(names []string, recursive bool, stdin io.Reader) error {
+	l := c.loader()
+	l.recursive, l.stdin = recursive, stdin
 	for _, name := range names {
-		if err := open(name, recursive, stdin, c.Read); err != nil {
+		if err := l.load(name); err != nil {
 			return err
 		}
 	}
+	c.seen = nil
 	return nil
 }
 
 // Read reads from one reader, called source in errors.
-func (c *Contents) Read(r io.Reader, source string) error { return pieces(r, source, c.add) }
+func (c *Contents) Read(r io.Reader, source string) error { return c.loader().read(r, source, false) }
+
+func (c *Contents) loader() *loader {
+	return &loader{scanner: scanner{kept: fieldsKept, emit: c.add}, contents: c}
+}
 
 // OtherKinds lists the kinds of the objects that no answer depends on.
 func (c *Contents) OtherKinds() []string { return c.passedOver(false) }
@@ -67,7 +89,7 @@ func (c *Contents) StrangeVersions() []string { return c.passedOver(true) }
 func (c *Contents) passedOver(strange bool) []string {
 	var list []string
 	for gvk := range c.other {
-		if known[gvk.GroupKind()] == strange {
+		if k := byKind(gvk.Kind); (k != nil && k.Group == gvk.Group) == strange {
 			list = append(list, gvk.GroupVersion().String()+" "+gvk.Kind)
 		}
 	}
@@ -78,37 +100,25 @@ func (c *Contents) passedOver(strange bool) []string {
 // add puts the object where its kind belongs.
 func (c *Contents) add(p piece) error {
 	gvk := schema.FromAPIVersionAndKind(p.version, p.kind)
-	if p.kind == "" || p.version == "" {
-		return fmt.Errorf("%v: the object does not say its apiVersion and kind", p.at)
+	if gvk.Group == metav1.GroupName && gvk.Kind == "Table" {
+		return fmt.Errorf("%v: this is a table, not the objects: run kubectl get with -o json or -o yaml", p.at)
 	}
-	add := kinds[gvk]
-	if add == nil {
+	k := byVersion(gvk)
+	if k == nil {
 		if c.other == nil {
 			c.other = make(map[schema.GroupVersionKind]int)
 		}
 		c.other[gvk]++
 		return nil
 	}
-	if err := add(c, p); err != nil {
+	if err := k.store.read(c, p); err != nil {
 		return fmt.Errorf("%v: %s %w", p.at, gvk.Kind, err)
 	}
 	return nil
 }
 
-// once is an error if there was an object of that kind and name before.
-func (c *Contents) once(id identity, at place) error {
-	if before, twice := c.seen[id]; twice {
-		return fmt.Errorf("%s: there already is one of that name (%v)", fullName(id.namespace, id.name), before)
-	}
-	if c.seen == nil {
-		c.seen = make(map[identity]place)
-	}
-	c.seen[id] = at
-	return nil
-}
-
 // class reports a class that no cluster can have.
-func class(_ *Contents, x *schedulingv1.PriorityClass) error {
+func class(x *schedulingv1.PriorityClass, _ piece) error {
 	if x.PreemptionPolicy != nil && *x.PreemptionPolicy != v1.PreemptNever && *x.PreemptionPolicy != v1.PreemptLowerPriority {
 		return errors.New("preemptionPolicy: want PreemptLowerPriority or Never")
 	}

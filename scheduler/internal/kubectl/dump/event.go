@@ -7,39 +7,54 @@ import (
 	v1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 )
 
 // An Event is one of either version of the API, as far as it matters.
 type Event struct {
 	Reason, Note string
 	Reporter     string // the component that wrote it
+	Host         string // the node of the kubelet that wrote it
 	When         time.Time
 	Regarding    v1.ObjectReference
 	Related      *v1.ObjectReference
 }
 
-// Tells reports whether the event is one of preemption: the others are many.
-func Tells(e *v1.Event) bool { return e.Reason == "Preempted" || e.Reason == "Preempting" }
-
-// event decodes an event and keeps it.
-func event[T any, P object[T]](convert func(P) Event) func(*Contents, piece) error {
-	return func(c *Contents, p piece) error {
-		x := P(new(T))
-		if err := decode(p.json, x); err != nil {
-			return err
-		}
-		c.Events = append(c.Events, convert(x))
-		return nil
+// events stores events of one API group in their common form.
+func events[T any, P object[T]](convert func(P) Event) store {
+	return store{
+		read: func(c *Contents, p piece) error {
+			x := P(new(T))
+			if err := c.decode(p.json, x); err != nil {
+				return err
+			}
+			e := convert(x)
+			// Other events only date the dump, so the latest of a run is enough.
+			if last := len(c.Events) - 1; last >= 0 && !e.OfPreemption() && !c.Events[last].OfPreemption() {
+				if e.When.After(c.Events[last].When) {
+					c.Events[last] = e
+				}
+				return nil
+			}
+			c.Events = append(c.Events, e)
+			return checkCount(len(c.Events))
+		},
+		set: func(c *Contents, objects []runtime.Object) {
+			for _, x := range objects {
+				c.Events = append(c.Events, convert(x.(P)))
+			}
+		},
+		apply: func(_, _ *Contents) {},
 	}
 }
 
-// CoreEvent converts an event of the core API.
-func CoreEvent(e *v1.Event) Event { return coreEvent(e) }
+// OfPreemption reports whether a scheduler or kubelet wrote the event about a victim.
+func (e *Event) OfPreemption() bool { return e.Reason == "Preempted" || e.Reason == "Preempting" }
 
 func coreEvent(e *v1.Event) Event {
 	x := Event{
 		Reason: e.Reason, Note: e.Message, Reporter: cmp.Or(e.ReportingController, e.Source.Component),
-		Regarding: e.InvolvedObject, Related: e.Related,
+		Regarding: e.InvolvedObject, Related: e.Related, Host: cmp.Or(e.Source.Host, e.ReportingInstance),
 	}
 	last := time.Time{}
 	if e.Series != nil {
@@ -52,7 +67,7 @@ func coreEvent(e *v1.Event) Event {
 func newEvent(e *eventsv1.Event) Event {
 	x := Event{
 		Reason: e.Reason, Note: e.Note, Reporter: cmp.Or(e.ReportingController, e.DeprecatedSource.Component),
-		Regarding: e.Regarding, Related: e.Related,
+		Regarding: e.Regarding, Related: e.Related, Host: cmp.Or(e.DeprecatedSource.Host, e.ReportingInstance),
 	}
 	last := time.Time{}
 	if e.Series != nil {

@@ -1,9 +1,7 @@
 package dump
 
 import (
-	"bufio"
 	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -15,118 +13,118 @@ import (
 	"strings"
 )
 
-// standardInput is the name of a file that is none.
+// standardInput is the file name that stands for it.
 const standardInput = "-"
 
-// open calls read with each source of that name: a file, the files of a
-// directory, an address, or for "-" the reader.
-func open(name string, recursive bool, stdin io.Reader, read func(r io.Reader, source string) error) error {
+// A loader reads files, directories and URLs, and counts what it passes over.
+type loader struct {
+	scanner   scanner // copied for each source
+	recursive bool
+	stdin     io.Reader
+	contents  *Contents
+	visited   map[string]bool // directories, with links resolved
+}
+
+func (l *loader) load(name string) error {
 	if name == standardInput {
-		return read(stdin, "standard input")
+		return l.read(l.stdin, "standard input", false)
 	}
 	if strings.HasPrefix(name, "http://") || strings.HasPrefix(name, "https://") {
-		return openAddress(name, read)
+		return l.download(name)
 	}
-	files, err := filesOf(name, recursive)
-	if err != nil {
+	info, err := os.Stat(name)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("the path %q does not exist", name)
+	case err != nil:
 		return err
+	case !info.IsDir():
+		return l.file(name, false)
 	}
-	for _, file := range files {
-		if err := openFile(file, read); err != nil {
-			return err
-		}
+	l.visited = map[string]bool{}
+	n, err := l.directory(name)
+	if err == nil && n == 0 {
+		err = fmt.Errorf("the directory %q has no .json, .yaml or .yml files (-R reads subdirectories)", name)
 	}
-	return nil
+	return err
 }
 
-func openFile(name string, read func(io.Reader, string) error) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return read(f, name)
-}
-
-func openAddress(name string, read func(io.Reader, string) error) error {
-	answer, err := http.Get(name) //nolint:gosec // the user names it
+func (l *loader) download(url string) error {
+	answer, err := http.Get(url) //nolint:gosec // the user names it
 	if err != nil {
 		return err
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: the server answers %s", name, answer.Status)
+		return fmt.Errorf("%s: the server answers %s", url, answer.Status)
 	}
-	return read(answer.Body, name)
+	return l.read(answer.Body, url, false)
 }
 
-// filesOf returns the file itself, or those in the directory that kubectl would
-// read, in order.
-func filesOf(name string, recursive bool) ([]string, error) {
-	info, err := os.Stat(name)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil, fmt.Errorf("the path %q does not exist", name)
-	case err != nil:
-		return nil, err
-	case !info.IsDir():
-		return []string{name}, nil
+// directory reads the JSON and YAML files in order, following links, and counts them.
+func (l *loader) directory(dir string) (files int, err error) {
+	resolved, err := filepath.Abs(dir)
+	if err == nil {
+		resolved, err = filepath.EvalSymlinks(resolved)
 	}
-	var files []string
-	err = filepath.WalkDir(name, func(path string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case d.IsDir() && path != name && !recursive:
-			return filepath.SkipDir
-		case !d.IsDir() && slices.Contains([]string{".json", ".yaml", ".yml"}, filepath.Ext(strings.TrimSuffix(path, ".gz"))):
-			files = append(files, path)
+	if err != nil || l.visited[resolved] {
+		return 0, err
+	}
+	l.visited[resolved] = true
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return 0, err
+	}
+	for _, entry := range entries {
+		path, n := filepath.Join(dir, entry.Name()), 0
+		extension := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz"))
+		info, statErr := os.Stat(path)
+		switch isDir := statErr == nil && info.IsDir(); {
+		case isDir && l.recursive:
+			n, err = l.directory(path)
+		case isDir:
+			l.contents.skippedDirs.add(path)
+		case slices.Contains([]string{".json", ".yaml", ".yml"}, extension):
+			n, err = 1, l.file(path, true)
+		default:
+			l.contents.otherFiles.add(path)
 		}
-		return nil
-	})
-	if err == nil && len(files) == 0 {
-		err = fmt.Errorf("the directory %q has no .json, .yaml or .yml files", name)
-	}
-	return files, err
-}
-
-// pieces cuts what a reader has, in either language, compressed or not.
-func pieces(r io.Reader, source string, emit func(piece) error) error {
-	in := bufio.NewReaderSize(r, 1<<16)
-	if start, _ := in.Peek(2); bytes.Equal(start, []byte{0x1f, 0x8b}) {
-		z, err := gzip.NewReader(in)
 		if err != nil {
-			return fmt.Errorf("%s: %w", source, err)
+			return 0, err
 		}
-		in = bufio.NewReaderSize(z, 1<<16)
+		files += n
 	}
-	if mark, _ := in.Peek(3); string(mark) == "\xef\xbb\xbf" {
-		_, _ = in.Discard(3)
+	return files, nil
+}
+
+func (l *loader) file(name string, found bool) error {
+	f, err := os.Open(name)
+	if err != nil {
+		return err
 	}
-	// JSON is YAML too, but quicker to read.
-	head, err := in.Peek(1 << 12)
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
-		return fmt.Errorf("%s: %w", source, err)
+	defer f.Close()
+	return l.read(f, name, found)
+}
+
+// read reads one source. One that was found in a directory may be foreign, but a
+// damaged file of Kubernetes objects is an error there too.
+func (l *loader) read(r io.Reader, source string, found bool) error {
+	s, objects := l.scanner, 0
+	s.source, s.arrays, s.skip = source, found, l.contents.skipLine
+	s.emit = func(p piece) error {
+		if p.kind == "" || p.version == "" {
+			if p.kind != "" && byKind(p.kind) != nil || p.version != "" && bytes.Contains(p.json, []byte(`"metadata":`)) {
+				objects++ // damaged, not foreign
+			}
+			return fmt.Errorf("%v: the object does not say its apiVersion and kind, so it is %w", p.at, errNoObject)
+		}
+		objects++
+		return l.scanner.emit(p)
 	}
-	if !isJSON(head) {
-		return documents(in, source, 1, emit)
-	}
-	s := newStream(in, source, emit)
-	err = s.run()
-	if errors.Is(err, errDocument) {
-		rest := io.MultiReader(bytes.NewReader(s.buf[s.pos:s.end]), in)
-		return documents(rest, source, s.line, emit)
+	err := s.scan(r)
+	if objects == 0 && (err == nil && !s.versioned || found && (!s.versioned || errors.Is(err, errNoObject))) {
+		l.contents.foreignFiles.add(source)
+		return nil
 	}
 	return err
-}
-
-// isJSON reports whether what starts so is JSON. The fields of YAML that starts
-// with a bracket have no quotes.
-func isJSON(head []byte) bool {
-	head = bytes.TrimLeft(head, " \t\r\n")
-	if len(head) == 0 || head[0] != '{' {
-		return len(head) > 0 && head[0] == '['
-	}
-	head = bytes.TrimLeft(head[1:], " \t\r\n")
-	return len(head) == 0 || head[0] == '"' || head[0] == '}'
 }

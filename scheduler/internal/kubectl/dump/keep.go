@@ -27,11 +27,7 @@ func dropping(names ...string) *keep {
 	return k
 }
 
-// metadataKept: what was applied last is as large as the object once more.
-var metadataKept = &keep{
-	drop:  map[string]bool{"managedFields": true, "selfLink": true},
-	below: map[string]*keep{"annotations": dropping("kubectl.kubernetes.io/last-applied-configuration")},
-}
+var metadataKept = dropping("managedFields", "selfLink")
 
 var (
 	containersKept = dropping("env", "envFrom", "args", "command", "imagePullPolicy", "lifecycle",

@@ -1,7 +1,9 @@
 package dump
 
 import (
+	"bufio"
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -38,25 +40,24 @@ type piece struct {
 // What is kept is checked when it is decoded; of what is left out only strings
 // and brackets are.
 type stream struct {
-	in   io.Reader
-	buf  []byte
-	pos  int // next byte in buf
+	in   *bufio.Reader
+	buf  []byte // what in has buffered
+	pos  int    // next byte in buf
 	end  int
 	err  error // what in returned, once
 	line int
 	item int
 
+	size int // bytes read since the last object ended
+
 	source string
+	kept   *keep
 	out    []byte // the object being copied
 	emit   func(piece) error
 }
 
 // deepest is how far brackets may be nested.
 const deepest = 1000
-
-func newStream(in io.Reader, source string, emit func(piece) error) *stream {
-	return &stream{in: in, buf: make([]byte, 1<<16), line: 1, source: source, emit: emit}
-}
 
 func (s *stream) at() place { return place{s.source, s.line, s.item} }
 
@@ -67,21 +68,24 @@ func (s *stream) errorf(format string, args ...any) error {
 // cut is the error of an input that ends too early.
 func (s *stream) cut() error {
 	if s.err != nil && !errors.Is(s.err, io.EOF) {
-		return s.errorf("%w", s.err)
+		return s.errorf("%w", readError(s.err))
 	}
-	return s.errorf("the input ends in the middle of an object: is it truncated?")
+	return s.errorf("the input ends in the middle of an object: is it truncated? Copy or dump it again")
 }
 
 // fill reads more. It reports false at the end of the input.
 func (s *stream) fill() bool {
-	for s.err == nil {
-		n, err := s.in.Read(s.buf)
-		s.pos, s.end, s.err = 0, n, err
-		if n > 0 {
-			return true
-		}
+	_, _ = s.in.Discard(s.end) // buffered
+	if s.size += s.end; s.size > maxTextBytes || len(s.out) > maxTextBytes {
+		s.err = errTextTooLarge
 	}
-	return false
+	if s.pos, s.end = 0, 0; s.err != nil {
+		return false
+	}
+	_, s.err = s.in.Peek(1)
+	s.buf, _ = s.in.Peek(s.in.Buffered())
+	s.end = len(s.buf)
+	return s.end > 0
 }
 
 // peek returns the next byte that is not white space, 0 at the end.
@@ -103,46 +107,73 @@ func (s *stream) peek() byte {
 	}
 }
 
-// errDocument ends JSON where a YAML document follows.
-var errDocument = errors.New("a YAML document follows")
-
-// run cuts the whole input.
-func (s *stream) run() error {
-	for {
-		switch c := s.peek(); c {
-		case 0:
-			if s.err != nil && !errors.Is(s.err, io.EOF) || s.pos < s.end {
-				return s.cut()
-			}
-			return nil
-		case '{':
-			s.item = 0
-			if err := s.object("", "", 0); err != nil {
-				return err
-			}
-		case '-':
-			return errDocument
-		case '[':
-			return s.errorf("an array is no Kubernetes object: want an object or a list with a kind")
-		default:
-			return s.errorf("%q is no start of a JSON object", c)
-		}
+// next cuts the next value and leaves the input just behind it.
+func (s *stream) next(arrays bool) error {
+	defer func() { _, _ = s.in.Discard(s.pos) }()
+	if s.peek() == '{' {
+		return s.object("", "", 0)
 	}
+	if !arrays {
+		return s.errorf("an array is %w: want an object or a list with a kind", errNoObject)
+	}
+	waiting, err := s.items("", "", 1)
+	if err != nil {
+		return err
+	}
+	return waiting.release("", "", s.emit)
 }
 
-// held is an item of a list that does not say its kind, and whose list has not
-// yet.
-type held struct {
-	json []byte
-	at   place
+// A backlog holds items without a kind until their list states its own.
+type backlog struct {
+	pieces []piece
+	size   int
+}
+
+// pass emits a piece that has a kind and holds any other.
+func (b *backlog) pass(p piece, emit func(piece) error) error {
+	if p.kind != "" || p.version != "" {
+		return emit(p)
+	}
+	if b.size += len(p.json); b.size > maxHeldBytes || len(b.pieces) == maxPerKind {
+		return fmt.Errorf("%v: %w: the limit for items without a kind is %d, or %d GiB", p.at, errTooLarge, maxPerKind, maxHeldBytes>>30)
+	}
+	p.json = bytes.Clone(p.json)
+	b.pieces = append(b.pieces, p)
+	return nil
+}
+
+func (b *backlog) release(version, listKind string, emit func(piece) error) error {
+	for _, p := range b.pieces {
+		p.version, p.kind = version, strings.TrimSuffix(listKind, "List")
+		if err := emit(p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unescaped resolves the escapes in the contents of a JSON string. Invalid ones are
+// left for the decoder to report.
+func unescaped(raw string) string {
+	if !strings.Contains(raw, `\`) {
+		return raw
+	}
+	text := raw
+	_ = json.Unmarshal([]byte(`"`+raw+`"`), &text)
+	return text
 }
 
 // object cuts one object, which is the next thing. Unless it says otherwise
 // itself it is of the given version and kind.
 func (s *stream) object(version, kind string, depth int) error {
 	at, start := s.at(), len(s.out)
-	list, waiting := false, []held(nil)
-	err := s.fields(fieldsKept, depth, func(name string) (bool, error) {
+	list, waiting := false, backlog{}
+	seen, malformed := map[string]bool{}, false
+	err := s.fields(s.kept, depth, func(name string) (bool, error) {
+		if name = unescaped(name); seen[name] {
+			return false, s.errorf("%w", repeatedKey(name))
+		}
+		seen[name] = true
 		switch {
 		case name == "apiVersion" || name == "kind":
 			from := len(s.out)
@@ -153,34 +184,34 @@ func (s *stream) object(version, kind string, depth int) error {
 				return false, err
 			}
 			if name == "kind" {
-				kind = string(s.out[from+1 : len(s.out)-1])
+				kind = unescaped(string(s.out[from+1 : len(s.out)-1]))
 			} else {
-				version = string(s.out[from+1 : len(s.out)-1])
+				version = unescaped(string(s.out[from+1 : len(s.out)-1]))
 			}
 			return true, nil
 		case name == "items" && s.peek() == '[':
 			list = true
-			s.drop(`"items":`)
 			var err error
 			waiting, err = s.items(version, kind, depth+1)
-			s.out = append(s.out, `"items":null`...)
+			s.out = append(s.out, "null"...)
 			return true, err
+		case name == "items":
+			malformed = s.peek() != 'n'
 		}
 		return false, nil
 	})
 	if err != nil {
 		return err
 	}
-	if !list && !isList(version, kind) {
+	switch {
+	case malformed && isList(version, kind):
+		err = fmt.Errorf("%v: the items of a %s must be an array", at, kind)
+	case !list && !isList(version, kind):
 		err = s.emit(piece{s.out[start:], version, kind, at})
+	default:
+		err = waiting.release(version, kind, s.emit)
 	}
-	s.out = s.out[:start]
-	for _, h := range waiting {
-		if err != nil {
-			break
-		}
-		err = s.emit(piece{h.json, version, strings.TrimSuffix(kind, "List"), h.at})
-	}
+	s.out, s.size = s.out[:start], 0
 	return err
 }
 
@@ -195,21 +226,15 @@ func isList(version, kind string) bool {
 
 // items cuts the items of a list. Those that cannot be emitted as long as the
 // list's kind is not known are returned.
-func (s *stream) items(version, kind string, depth int) ([]held, error) {
+func (s *stream) items(version, kind string, depth int) (backlog, error) {
 	itemVersion, itemKind := "", ""
 	if isList(version, kind) && kind != "List" {
 		itemVersion, itemKind = version, strings.TrimSuffix(kind, "List")
 	}
-	var waiting []held
+	var waiting backlog
 	emit := s.emit
 	if itemKind == "" {
-		s.emit = func(p piece) error {
-			if p.kind != "" || p.version != "" {
-				return emit(p)
-			}
-			waiting = append(waiting, held{bytes.Clone(p.json), p.at})
-			return nil
-		}
+		s.emit = func(p piece) error { return waiting.pass(p, emit) }
 		defer func() { s.emit = emit }()
 	}
 	n := 0
@@ -218,8 +243,10 @@ func (s *stream) items(version, kind string, depth int) ([]held, error) {
 		if depth == 1 {
 			s.item = n
 		}
-		if c := s.peek(); c != '{' {
-			return s.errorf("an item that starts with %q is no object", c)
+		if c := s.peek(); c == 0 {
+			return s.cut()
+		} else if c != '{' {
+			return s.errorf("an item that starts with %q is %w", c, errNoObject)
 		}
 		return s.object(itemVersion, itemKind, depth+1)
 	})
@@ -284,7 +311,9 @@ func (s *stream) fields(kept *keep, depth int, take func(name string) (bool, err
 		}
 		name := s.out[start+1 : len(s.out)-1]
 		below, drop := kept.field(name)
-		if s.peek() != ':' {
+		if c := s.peek(); c == 0 {
+			return s.cut()
+		} else if c != ':' {
 			return s.errorf("no colon after the field's name %q", name)
 		}
 		s.pos++

@@ -15,6 +15,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
+func pieces(r io.Reader, source string, emit func(piece) error) error {
+	return (&scanner{source: source, kept: fieldsKept, emit: emit, skip: func(place, string) {}}).scan(r)
+}
+
 // cut returns the pieces of an input.
 func cut(in io.Reader) ([]string, error) {
 	var list []string
@@ -228,20 +232,16 @@ func TestTruncated(t *testing.T) {
 func TestSplitList(t *testing.T) {
 	for _, tc := range []struct {
 		name, input string
-		split       bool
 		want        int
 	}{
-		{"as kubectl prints it", "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: a\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: b\nkind: List\n", true, 2},
-		{"indented", "apiVersion: v1\nkind: PodList\nitems:\n  - metadata:\n      name: a\n  - metadata:\n      name: b\n", true, 2},
-		{"a block of text with dashes", "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    annotations:\n      script: |\n        - a\n\n        - b\n    name: a\nkind: List\n", true, 1},
-		{"a comment between items", "apiVersion: v1\nkind: PodList\nitems:\n# the first\n- metadata: {name: a}\n# the second\n- metadata: {name: b}\n", true, 2},
-		{"anchors", "apiVersion: v1\nkind: PodList\nitems:\n- metadata: {name: a, labels: &l {x: y}}\n- metadata:\n    name: b\n    labels: *l\n", false, 2},
-		{"flow style", "{apiVersion: v1, kind: PodList, items: [{metadata: {name: a}}]}\n", false, 1},
+		{"as kubectl prints it", "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: a\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: b\nkind: List\n", 2},
+		{"indented", "apiVersion: v1\nkind: PodList\nitems:\n  - metadata:\n      name: a\n  - metadata:\n      name: b\n", 2},
+		{"a block of text with dashes", "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    annotations:\n      script: |\n        - a\n\n        - b\n    name: a\nkind: List\n", 1},
+		{"a comment between items", "apiVersion: v1\nkind: PodList\nitems:\n# the first\n- metadata: {name: a}\n# the second\n- metadata: {name: b}\n", 2},
+		{"anchors", "apiVersion: v1\nkind: PodList\nitems:\n- metadata: {name: a, labels: &l {x: y}}\n- metadata:\n    name: b\n    labels: *l\n", 2},
+		{"flow style", "{apiVersion: v1, kind: PodList, items: [{metadata: {name: a}}]}\n", 1},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if _, _, ok := splitList([]byte(tc.input)); ok != tc.split {
-				t.Errorf("split: %v, want %v", ok, tc.split)
-			}
 			got, err := cut(strings.NewReader(tc.input))
 			if err != nil || len(got) != tc.want {
 				t.Errorf("%d pieces, want %d: %v\n%s", len(got), tc.want, err, strings.Join(got, "\n"))

@@ -2,96 +2,74 @@ package explain
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/predict"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/simulate"
 )
 
-// Capacity counts how many pods like this one would find room, first as it is, then
-// with preemption, up to most in all. Each goes where the one before left room:
-// while there is some, to the first node that takes it; then to the node that the
-// scheduler would clear, whose victims are taken to be gone at once. The situation
-// is changed.
-func Capacity(ctx context.Context, s *situation.Situation, pod *preemption.Pod, most int, progress func(string)) (*explanation.Capacity, error) {
+// Capacity counts how many of the copies of a pod find room, one after another: first
+// without preemption, then with it.
+func Capacity(ctx context.Context, s *situation.Situation, pod *preemption.Pod, copies []*preemption.Pod) (*explanation.Capacity, error) {
 	c := &explanation.Capacity{
 		TypeMeta:          metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.CapacityKind},
 		KubernetesVersion: s.State.Release.String(),
 		Pod:               summary(pod),
 		Nodes:             []explanation.NodeCapacity{},
 		Victims:           []explanation.Victim{},
-		Warnings:          slices.Concat(s.Notes, s.NotesOn(pod)),
 	}
 	at := make(map[string]int)
 	for i, n := range s.Cluster.Nodes() {
 		at[n.Name] = i
 		c.Nodes = append(c.Nodes, explanation.NodeCapacity{Node: n.Name})
 	}
-	for i := 0; ; i++ {
-		if i == most {
-			c.Bounded = true
-			break
-		}
-		progress(fmt.Sprintf("pod %d", i+1))
-		copied := numbered(pod, i)
-		r, err := s.Evaluator.Preempt(ctx, s.Cluster, copied)
-		if err != nil {
+	m, err := predict.OneByOne(s, copies)
+	if err != nil {
+		return nil, err
+	}
+	var victims []explanation.Victim // of the pod whose turn it is
+	violations := 0
+	m.Observe = func(d simulate.Decision) error {
+		victims = append(victims, victimsOf(s.During(d, m.Ledger), d.Result.Victims, nil)...)
+		violations += d.Result.Violations
+		return nil
+	}
+	sim, err := simulate.New(m.World)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range m.Arrivals {
+		if err := sim.Until(ctx, a.At); err != nil {
 			return nil, err
 		}
-		if r.Outcome != preemption.OutcomeFits && r.Outcome != preemption.OutcomePreempt {
+		p := sim.Cluster().Pod(a.Pod.Namespace, a.Pod.Name)
+		if c.Bounded = p != nil && p.NodeName != ""; !c.Bounded {
 			break
 		}
-		n := &c.Nodes[at[r.Node.Name]]
-		if r.Outcome == preemption.OutcomeFits && c.WithPreemption == 0 {
+		for _, v := range victims {
+			c.Nodes[at[v.Node]].Victims++
+		}
+		c.Victims, c.PDBViolations, victims = append(c.Victims, victims...), violations, nil
+		if n := &c.Nodes[at[p.NodeName]]; len(c.Victims) == 0 {
 			c.Free++
 			n.Free++
 		} else {
 			c.WithPreemption++
 			n.WithPreemption++
 		}
-		c.PDBViolations += r.Violations
-		if err := takeAway(s, c, at, r); err != nil {
-			return nil, err
-		}
-		if err := place(s, copied, r.Node); err != nil {
-			return nil, err
-		}
+	}
+	for _, refused := range sim.Report().Refusals {
+		s.Note("the next pod would not be created: %s", refused.Reason)
+	}
+	if len(victims) > 0 {
+		s.Note("the next pod would evict %s/%s and still not run, as when its victim is a static pod", victims[0].Namespace, victims[0].Name)
 	}
 	c.Nodes = slices.DeleteFunc(c.Nodes, func(n explanation.NodeCapacity) bool { return n.Free+n.WithPreemption == 0 })
+	c.Warnings = s.Notes
 	return c, nil
-}
-
-// numbered is one of many pods that are alike.
-func numbered(pod *preemption.Pod, i int) *preemption.Pod {
-	object := kube.PodOf(pod).DeepCopy()
-	object.Name, object.UID = fmt.Sprintf("%s-%d", pod.Name, i+1), ""
-	object.Status.NominatedNodeName = ""
-	out := *pod
-	out.Name, out.UID, out.NominatedNode, out.Object = object.Name, "", "", object
-	return &out
-}
-
-// takeAway removes the victims of a decision, and charges their budgets.
-func takeAway(s *situation.Situation, c *explanation.Capacity, at map[string]int, r *preemption.Result) error {
-	if len(r.Victims) == 0 {
-		return nil
-	}
-	c.Victims = append(c.Victims, victimsOf(s, r.Victims, nil)...)
-	if err := evict(s, r.Delete); err != nil {
-		return err
-	}
-	for _, v := range r.Victims {
-		for i, p := range v.Pods {
-			c.Nodes[at[v.Nodes[i].Name]].Victims++
-			if err := s.Cluster.RemovePod(p.Namespace, p.Name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }

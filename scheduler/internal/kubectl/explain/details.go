@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,9 +15,9 @@ import (
 )
 
 // details says about nodes what their status does not.
-func details(ctx context.Context, s *situation.Situation, r *Report) (map[string]string, error) {
+func details(s *situation.Situation, r *Report) (map[string]string, error) {
 	m := make(map[string]string)
-	held, err := heldByNominated(ctx, s, r)
+	held, err := heldByNominated(s, r)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +56,7 @@ func untolerated(pod *preemption.Pod, node *preemption.Node) string {
 
 // heldByNominated names, for nodes that would take the pod were it not for pods
 // nominated to them, those pods.
-func heldByNominated(ctx context.Context, s *situation.Situation, r *Report) (map[*preemption.Node]string, error) {
+func heldByNominated(s *situation.Situation, r *Report) (map[*preemption.Node]string, error) {
 	names := make(map[*preemption.Node]string)
 	for i := range r.Examination.Nodes {
 		n := &r.Examination.Nodes[i]
@@ -77,16 +76,16 @@ func heldByNominated(ctx context.Context, s *situation.Situation, r *Report) (ma
 	if len(names) == 0 {
 		return nil, nil
 	}
-	without, err := s.Imagine(func(*preemption.Pod) bool { return true }, false)
-	if err != nil {
-		return nil, err
-	}
-	x, err := s.Evaluator.Examine(ctx, without, r.Pod)
-	if err != nil {
+	prepared, err := preemption.All(s.Evaluator.Filters...).Prepare(r.Pod, s.Cluster)
+	if err != nil || prepared == nil {
 		return nil, err
 	}
 	for n := range names {
-		if !slices.Contains(x.FitNodes, n) {
+		run, err := prepared.Begin(n) // without nominated pods
+		if err != nil {
+			return nil, err
+		}
+		if status, err := run.Fits(); err != nil || !status.Fits() {
 			delete(names, n)
 		}
 	}

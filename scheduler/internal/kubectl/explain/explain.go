@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
@@ -26,13 +28,15 @@ type Report struct {
 }
 
 // Pod explains the decision on one pod, which is that on its gang if it belongs to
-// one.
-func Pod(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*Report, error) {
+// one. whatIf is nil unless the situation was changed.
+func Pod(ctx context.Context, s *situation.Situation, pod *preemption.Pod, whatIf *explanation.WhatIf) (*Report, error) {
 	r, err := decideOn(ctx, s, pod)
 	if err != nil {
 		return nil, err
 	}
-	r.Warnings = append(r.Warnings, whyPending(s, r)...)
+	if r.WhatIf = whatIf; whatIf == nil {
+		r.Warnings = append(r.Warnings, whyPending(s, r)...)
+	}
 	return r, addAftermath(ctx, s, r)
 }
 
@@ -73,7 +77,10 @@ func decideOn(ctx context.Context, s *situation.Situation, pod *preemption.Pod) 
 
 // alone explains the decision on one pod by itself.
 func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*Report, error) {
-	x, err := s.Evaluator.Examine(ctx, s.Cluster, pod)
+	x, err := s.EvaluatorFor(pod).Examine(ctx, s.Cluster, pod)
+	if err == nil {
+		err = s.Require(pod, x.Outcome)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +120,7 @@ func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*R
 	if e.Contrast = contrast(s, &x.Result); s.Evaluator.Contrast {
 		e.Message = "" // kube-scheduler's words are about its own decision
 	}
-	if e.Details, err = details(ctx, s, r); err != nil {
+	if e.Details, err = details(s, r); err != nil {
 		return nil, err
 	}
 	e.Warnings = slices.Concat(warnings(s, r), r.notes, s.NotesOn(pod))
@@ -142,10 +149,14 @@ func contrast(s *situation.Situation, r *preemption.Result) *explanation.Contras
 // there, not once a node.
 func message(s *situation.Situation, x *preemption.Examination) (string, error) {
 	rejection, rejected, err := s.Plugins.Rejection(x.Preemptor, s.Cluster)
-	if err != nil || !rejected {
-		return x.Message(), err
+	text := x.Message()
+	if rejected {
+		text = fmt.Sprintf("0/%d nodes are available: %s. preemption: %s", len(x.Nodes), rejection.Message(), x.PreemptionMessage())
 	}
-	return fmt.Sprintf("0/%d nodes are available: %s. preemption: %s", len(x.Nodes), rejection.Message(), x.PreemptionMessage()), nil
+	if len(kube.PodOf(x.Preemptor).Spec.ResourceClaims) > 0 {
+		text = strings.Replace(text, "no new claims to deallocate, ", "still not schedulable, ", 1)
+	}
+	return text, err
 }
 
 // statuses gives a candidate the status that made it a potential node.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	v1 "k8s.io/api/core/v1"
 	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -38,6 +37,9 @@ func GangOf(s *situation.Situation, pod *preemption.Pod) (*Gang, error) {
 
 // FindGang returns the gang of that name.
 func FindGang(s *situation.Situation, namespace, name string) (*Gang, error) {
+	if err := s.Contents.Require("podgroups"); err != nil {
+		return nil, err
+	}
 	var elsewhere []string
 	for _, group := range s.Contents.Cluster.PodGroups {
 		if group.Name != name {
@@ -58,36 +60,21 @@ func FindGang(s *situation.Situation, namespace, name string) (*Gang, error) {
 
 // gangOf returns the group as a gang, nil if it has no gang policy.
 func gangOf(s *situation.Situation, group *schedulingv1beta1.PodGroup) (*Gang, error) {
-	policy := group.Spec.SchedulingPolicy.Gang
-	if policy == nil {
+	spec := s.Gang(group)
+	if spec == nil {
 		return nil, nil
 	}
-	g := &Gang{Gang: &preemption.Gang{Namespace: group.Namespace, Name: group.Name}, minCount: int(policy.MinCount)}
-	for _, p := range s.State.PodGroups {
-		if p.Namespace == group.Namespace && p.Name == group.Name {
-			g.Priority = rootPriority(s, p)
-		}
-	}
-	if p := group.Spec.PreemptionPolicy; p != nil {
-		g.Policy = preemption.GangPreempts
-		if string(*p) == string(v1.PreemptNever) {
-			g.Policy = preemption.GangNeverPreempts
-		}
-	}
+	g := &Gang{Gang: spec, minCount: spec.MinCount}
 	bound := 0
 	var waiting []*preemption.Pod
 	for _, p := range s.State.Pods {
 		if p.Namespace != group.Namespace || p.Group != group.Name {
 			continue
 		}
-		// The queue binds pods in the cluster.
-		if now := s.Cluster.Pod(p.Namespace, p.Name); now != nil {
-			p = now
-		}
 		switch {
 		case p.NodeName != "":
 			bound++
-		case NotTried(s, p) == "":
+		case s.NotTried(p) == "":
 			waiting = append(waiting, p)
 		}
 	}
@@ -102,28 +89,17 @@ func gangOf(s *situation.Situation, group *schedulingv1beta1.PodGroup) (*Gang, e
 	return g, nil
 }
 
-// rootPriority is the priority of the topmost group.
-func rootPriority(s *situation.Situation, g *preemption.PodGroup) int32 {
-	priority, parent := g.Priority, g.Parent
-	for range len(s.State.CompositePodGroups) { // no further, should they go in a circle
-		i := slices.IndexFunc(s.State.CompositePodGroups, func(c *preemption.CompositePodGroup) bool {
-			return c.Namespace == g.Namespace && c.Name == parent
-		})
-		if parent == "" || i < 0 {
-			break
-		}
-		priority, parent = s.State.CompositePodGroups[i].Priority, s.State.CompositePodGroups[i].Parent
-	}
-	return priority
-}
-
 // decide decides on the gang as kube-scheduler does. One that is not tried yet is
 // not helped.
 func (g *Gang) decide(ctx context.Context, s *situation.Situation) (*preemption.GangResult, error) {
 	if g.notTried != "" {
 		return &preemption.GangResult{Gang: g.Gang, Release: s.State.Release, Outcome: preemption.OutcomeUnhelpful}, nil
 	}
-	return s.Evaluator.PreemptGroup(ctx, s.Cluster, g.Gang, &preemption.GivenPlacement{})
+	r, err := s.EvaluatorFor(g.Members[0]).PreemptGroup(ctx, s.Cluster, g.Gang, &preemption.GivenPlacement{})
+	for i := 0; err == nil && i < len(g.Members); i++ {
+		err = s.Require(g.Members[i], r.Outcome)
+	}
+	return r, err
 }
 
 // Group explains the decision on a gang.
@@ -222,36 +198,4 @@ func member(ctx context.Context, s *situation.Situation, pod *preemption.Pod, g 
 	}
 	e.Warnings = append(warningsOnVictims(s, e.Victims), s.NotesOn(pod)...)
 	return r, nil
-}
-
-// proceedGang does to the situation what the scheduler does to the cluster.
-func proceedGang(s *situation.Situation, g *Gang, r *preemption.GangResult) error {
-	if g.notTried != "" {
-		return nil
-	}
-	if r.Outcome == preemption.OutcomePreempt {
-		if err := evict(s, r.Delete); err != nil {
-			return err
-		}
-	}
-	for _, a := range r.Assignments {
-		var err error
-		switch {
-		case r.Outcome == preemption.OutcomeFits && a.Node != nil:
-			err = place(s, a.Pod, a.Node)
-		case r.Nomination == preemption.ClearNomination:
-			err = s.Cluster.Nominate(a.Pod, "")
-		case r.Nomination == preemption.SetNomination && a.Node != nil:
-			err = s.Cluster.Nominate(a.Pod, a.Node.Name)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	for _, p := range r.ClearNominations {
-		if err := s.Cluster.Nominate(p, ""); err != nil {
-			return err
-		}
-	}
-	return nil
 }

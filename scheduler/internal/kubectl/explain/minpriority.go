@@ -17,13 +17,16 @@ import (
 // Between two priorities of others that follow each other the decision is the
 // same, so one priority of each such range is tried, from the lowest up. That
 // needs no assumption about filters.
-func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Pod, progress func(string)) (*explanation.MinPriority, error) {
+func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*explanation.MinPriority, error) {
 	steps := thresholds(s)
 	for i, priority := range steps {
-		progress(fmt.Sprintf("trying priority %d (%d of %d)", priority, i+1, len(steps)))
+		s.Progress(fmt.Sprintf("trying priority %d (%d of %d)", priority, i+1, len(steps)))
 		changed := *pod
 		changed.Priority = priority
-		r, err := s.Evaluator.Preempt(ctx, s.Cluster, &changed)
+		r, err := s.EvaluatorFor(&changed).Preempt(ctx, s.Cluster, &changed)
+		if err == nil {
+			err = s.Require(pod, r.Outcome)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -34,7 +37,7 @@ func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Po
 	}
 	m := &explanation.MinPriority{}
 	if pod.PreemptionPolicy == preemption.PreemptNever {
-		m.Reason = "its preemptionPolicy is Never: however high its priority, nobody goes for it (--what-if preemptionPolicy=PreemptLowerPriority)"
+		m.Reason = "its preemptionPolicy is Never: however high its priority, it evicts nothing (--what-if preemptionPolicy=PreemptLowerPriority)"
 	}
 	return m, nil
 }

@@ -1,211 +1,154 @@
 package explain
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
+	"time"
 
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/predict"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+	"example.com/preemption/simulate"
 )
 
-// Queue explains every pending pod in the scheduler's order, each in the
-// situation that the ones before leave behind:
-//
-//   - a pod that fits is bound to the first node that takes it, since which one
-//     the scheduler's scoring would choose is not known here;
-//   - for one that preempts, the victims start terminating, their budgets allow
-//     fewer disruptions, and the pod is nominated to the node;
-//   - for one that is not helped the nomination is cleared.
-//
-// The members of a gang are decided on together, when the first of them has its
-// turn. What controllers would do next, such as creating new pods for evicted
-// ones, is left out. The situation is changed.
-func Queue(ctx context.Context, s *situation.Situation, each func(*Report) error) error {
-	pods, _ := Pending(s)
-	return inTurn(ctx, s, pods, each)
+// A Queue asks what becomes of several pods when the whole cluster is played out.
+type Queue struct {
+	Plan *workload.Plan
+	// Wanted selects among the pods that are pending at the start. If it is nil, the pods
+	// that the plan creates are explained instead.
+	Wanted func(*preemption.Pod) bool
+	// Detailed adds the status and the candidate of every node, which takes a dry run of each.
+	Detailed bool
+	// Steps keeps each report's examination.
+	Steps bool
 }
 
-// Replicas explains copies of a pod that does not exist yet, each in the situation
-// that the ones before leave behind.
-func Replicas(ctx context.Context, s *situation.Situation, pod *preemption.Pod, n int, each func(*Report) error) error {
-	return inTurn(ctx, s, Copies(s, pod, n), each)
+type podKey struct{ namespace, name string }
+
+func keyOf(p *preemption.Pod) podKey { return podKey{p.Namespace, p.Name} }
+
+// An item collects the scheduling cycles of one pod and its replacements.
+type item struct {
+	original podKey
+	report   *Report // of the cycle that tells most
+	since    time.Duration
+	victims  []explanation.Victim
 }
 
-// Copies returns n pods like one that does not exist yet, numbered, under names that
-// no pod of the cluster has.
-func Copies(s *situation.Situation, pod *preemption.Pod, n int) []*preemption.Pod {
-	var pods []*preemption.Pod
-	for i := 1; len(pods) < n; i++ {
-		name := fmt.Sprintf("%s-%d", strings.TrimSuffix(pod.Name, "-new"), i)
-		if s.Cluster.Pod(pod.Namespace, name) != nil {
-			continue
-		}
-		object := kube.PodOf(pod).DeepCopy()
-		object.Name, object.UID = name, ""
-		replica := *pod
-		replica.Name, replica.UID, replica.Object = name, "", object
-		pods = append(pods, &replica)
+// Explain returns a report for each pod, in the order of their first cycles, and their list.
+func (q Queue) Explain(ctx context.Context, s *situation.Situation) ([]*Report, *explanation.List, error) {
+	m, err := predict.Everything(s, q.Plan)
+	if err != nil {
+		return nil, nil, err
 	}
-	return pods
-}
-
-func inTurn(ctx context.Context, s *situation.Situation, pods []*preemption.Pod, each func(*Report) error) error {
-	decided := make(map[*preemption.Pod]*Report) // with their gangs
-	for _, pod := range pods {
-		if decided[pod] == nil {
-			if err := decideNext(ctx, s, pod, decided); err != nil {
-				return fmt.Errorf("pod %s: %w", pod, err)
+	asked := q.subjects(s)
+	var items []*item
+	byPod := map[podKey]*item{}
+	m.Observe = func(d simulate.Decision) error {
+		for i, p := range d.Pods {
+			key := keyOf(d.Originals[i])
+			if byPod[key] == nil {
+				if !asked(p) {
+					continue
+				}
+				byPod[key] = &item{original: key, since: d.At}
+				items = append(items, byPod[key])
 			}
-		}
-		if err := each(decided[pod]); err != nil {
-			return err
-		}
-		delete(decided, pod)
-	}
-	return nil
-}
-
-// decideNext decides on the pod and, if it belongs to a gang, on all of it, and
-// makes the situation what it is afterwards.
-func decideNext(ctx context.Context, s *situation.Situation, pod *preemption.Pod, decided map[*preemption.Pod]*Report) error {
-	g, err := GangOf(s, pod)
-	if err != nil {
-		return err
-	}
-	if g == nil {
-		r, err := alone(ctx, s, pod)
-		if err != nil {
-			return err
-		}
-		decided[pod] = r
-		if r.State == explanation.StateFitsOnceGone {
-			s.Promise(pod, r.Explanation.Node)
-		}
-		return proceed(s, r)
-	}
-	result, err := g.decide(ctx, s)
-	if err != nil {
-		return err
-	}
-	for _, m := range g.Members {
-		if decided[m], err = member(ctx, s, m, g, result); err != nil {
-			return err
-		}
-	}
-	if decided[pod] == nil { // a member that is not waiting
-		if decided[pod], err = alone(ctx, s, pod); err != nil {
-			return err
-		}
-	}
-	return proceedGang(s, g, result)
-}
-
-// Pending returns the pods that wait for the scheduler in the order of
-// its queue: by priority, then by age; and those that do not wait for it, with the
-// reason: held back by gates, on their way out, another scheduler's.
-func Pending(s *situation.Situation) (pods []*preemption.Pod, leftOut []explanation.LeftOut) {
-	for _, p := range s.State.Pods {
-		if p.NodeName != "" {
-			continue
-		}
-		if reason := NotTried(s, p); reason != "" {
-			leftOut = append(leftOut, explanation.LeftOut{Namespace: p.Namespace, Name: p.Name, Reason: reason})
-		} else {
-			pods = append(pods, p)
-		}
-	}
-	slices.SortStableFunc(pods, func(a, b *preemption.Pod) int {
-		return cmp.Or(cmp.Compare(b.Priority, a.Priority),
-			kube.PodOf(a).CreationTimestamp.Compare(kube.PodOf(b).CreationTimestamp.Time))
-	})
-	return pods, leftOut
-}
-
-// proceed does to the situation what the scheduler does to the cluster.
-func proceed(s *situation.Situation, r *Report) error {
-	switch x := r.Examination; {
-	case x.Outcome == preemption.OutcomeFits:
-		return place(s, r.Pod, x.Node)
-	case x.Nomination == preemption.ClearNomination:
-		return s.Cluster.Nominate(r.Pod, "")
-	case x.Nomination == preemption.SetNomination:
-		for _, p := range x.ClearNominations {
-			if err := s.Cluster.Nominate(p, ""); err != nil {
+			if err := q.observe(ctx, s.During(d, m.Ledger), byPod[key], p, d); err != nil {
 				return err
 			}
 		}
-		if err := evict(s, x.Delete); err != nil {
-			return err
+		return nil
+	}
+	played, err := m.Run(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	list := &explanation.List{
+		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.ListKind},
+		Items:    make([]explanation.Explanation, 0, len(items)), Consequences: consequences(q.Plan, played),
+	}
+	end := newEnding(played)
+	var reports []*Report
+	for _, x := range items {
+		end.conclude(x)
+		reports, list.Items = append(reports, x.report), append(list.Items, x.report.Explanation)
+	}
+	for _, p := range played.Pods {
+		if p.State == simulate.Pending && byPod[keyOf(p.Pod)] == nil && asked(p.Now) { // its gang is incomplete
+			r, err := decideOn(ctx, s, p.Now)
+			if err != nil {
+				return nil, nil, err
+			}
+			reports, list.Items = append(reports, r), append(list.Items, r.Explanation)
 		}
-		return s.Cluster.Nominate(r.Pod, x.Node.Name)
 	}
-	return nil
+	list.OtherVictims, list.Warnings = end.otherVictims(items), s.Notes
+	list.LeftOut = leftOut(s, slices.DeleteFunc(m.LeftOut, func(p *preemption.Pod) bool { return !asked(p) }))
+	return reports, list, nil
 }
 
-// place binds the pod, which the cluster may not know yet.
-func place(s *situation.Situation, p *preemption.Pod, on *preemption.Node) error {
-	if s.Cluster.Pod(p.Namespace, p.Name) == nil {
-		return s.Cluster.AddPod(bound(p, on, s))
+// subjects returns the test for the pods that the question is about.
+func (q Queue) subjects(s *situation.Situation) func(*preemption.Pod) bool {
+	if q.Wanted != nil {
+		return func(p *preemption.Pod) bool {
+			have := s.Cluster.Pod(p.Namespace, p.Name)
+			return have != nil && have.NodeName == "" && q.Wanted(p)
+		}
 	}
-	return s.Cluster.UpdatePod(bound(p, on, s))
+	pods, applied := map[podKey]bool{}, map[workload.Key]*workload.Applied{}
+	for _, p := range q.Plan.Pods {
+		pods[keyOf(p)] = true
+	}
+	for _, a := range q.Plan.Applied {
+		applied[q.Plan.KeyOf(a.Sample)] = a
+	}
+	return func(p *preemption.Pod) bool {
+		a := applied[q.Plan.KeyOf(p)]
+		// A workload without members stands for more pods beside those that exist.
+		return pods[keyOf(p)] || a != nil && (len(a.Members) > 0 || s.Cluster.Pod(p.Namespace, p.Name) == nil && p.Owner == a.Sample.Owner)
+	}
 }
 
-func bound(p *preemption.Pod, to *preemption.Node, s *situation.Situation) *preemption.Pod {
-	object := kube.PodOf(p).DeepCopy()
-	object.Spec.NodeName = to.Name
-	object.Status.StartTime = &metav1.Time{Time: s.Now}
-	out := *p
-	out.NodeName, out.Start, out.Object = to.Name, s.Now, object
-	return &out
+// observe keeps the first cycle that evicts. Until there is one it keeps the first cycle,
+// unless a later one revokes its promise or places the pod without delay.
+func (q Queue) observe(ctx context.Context, now *situation.Situation, x *item, pod *preemption.Pod, d simulate.Decision) (err error) {
+	evicted := slices.DeleteFunc(victimsOf(now, d.Victims(), nil), func(v explanation.Victim) bool { return v.Terminating })
+	hadEvicted := len(x.victims) > 0
+	x.victims = append(x.victims, evicted...)
+	if x.report != nil {
+		revoked := d.Outcome() == preemption.OutcomeUnhelpful && x.report.Outcome != explanation.Unhelpful
+		prompt := d.Outcome() == preemption.OutcomeFits && d.At == x.since
+		if hadEvicted || len(evicted) == 0 && !revoked && !prompt {
+			return nil
+		}
+	}
+	switch {
+	case !q.Detailed:
+		x.report = &Report{Pod: pod, Explanation: explanation.Explanation{Pod: summary(pod), Outcome: outcome(d.Outcome())}}
+		if d.Outcome() == preemption.OutcomeWaiting {
+			x.report.State = explanation.StateUnderWay
+		}
+	case d.Gang != nil:
+		group := now.Gang(dump.Find(now.Contents.Cluster.PodGroups, pod.Namespace, pod.Group))
+		x.report, err = member(ctx, now, pod, &Gang{Gang: d.Gang.Gang, minCount: group.MinCount}, d.Gang)
+	default:
+		x.report, err = alone(ctx, now, pod)
+	}
+	if err == nil && !q.Steps {
+		x.report.Examination = nil
+	}
+	return err
 }
 
-// evict marks the pods as being preempted and charges their budgets. In place of
-// Cluster.Commit it marks the Kubernetes objects too, which plugins read.
-func evict(s *situation.Situation, pods []*preemption.Pod) error {
+func leftOut(s *situation.Situation, pods []*preemption.Pod) (list []explanation.LeftOut) {
 	for _, p := range pods {
-		object := kube.PodOf(p).DeepCopy()
-		// As the API server sets it: when the grace period ends.
-		object.DeletionTimestamp = &metav1.Time{Time: s.Now.Add(p.GracePeriod)}
-		object.Status.Conditions = append(object.Status.Conditions, v1.PodCondition{
-			Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler,
-		})
-		out := *p
-		out.Termination, out.TerminatesAt, out.Object = preemption.TerminatingByPreemption, object.DeletionTimestamp.Time, object
-		if err := s.Cluster.UpdatePod(&out); err != nil {
-			return err
-		}
-		if unready(object) {
-			continue // it was no longer counted as healthy
-		}
-		for i, b := range s.State.DisruptionBudgets {
-			if b.Allowed <= 0 || slices.Contains(b.Disrupted, p.Name) || !covers(s.State.Release, b, p) {
-				continue
-			}
-			lowered := *b
-			lowered.Allowed--
-			s.State.DisruptionBudgets[i] = &lowered
-			if err := s.Cluster.SetBudget(&lowered); err != nil {
-				return err
-			}
-		}
+		list = append(list, explanation.LeftOut{Namespace: p.Namespace, Name: p.Name, Reason: s.NotTried(p)})
 	}
-	return nil
-}
-
-// unready reports whether the pod is known not to be ready.
-func unready(p *v1.Pod) bool {
-	for _, c := range p.Status.Conditions {
-		if c.Type == v1.PodReady {
-			return c.Status != v1.ConditionTrue
-		}
-	}
-	return false
+	return list
 }

@@ -11,13 +11,20 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/predict"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+	"example.com/preemption/simulate"
 )
 
 // Risk tells by whom the running pod could be evicted, what protects it, and how it
 // ranks on its node.
-func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod, progress func(string)) (*explanation.EvictionRisk, error) {
+func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*explanation.EvictionRisk, error) {
+	if err := s.Contents.Require("poddisruptionbudgets", "podgroups", "compositepodgroups"); err != nil {
+		return nil, err
+	}
 	node := s.Cluster.Node(pod.NodeName)
 	groups := preemption.NewGroups(s.State.PodGroups, s.State.CompositePodGroups)
 	units := s.State.Release.Victims(node, s.Cluster, groups)
@@ -48,7 +55,7 @@ func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod, prog
 	}
 	slices.Sort(e.Classes)
 	e.Rank, e.RankOf = rankOf(units, unit)
-	if err := preemptors(ctx, s, e, unit, progress); err != nil {
+	if err := preemptors(ctx, s, e, pod, unit); err != nil {
 		return nil, err
 	}
 	e.Protection = protection(s, e, pod, unit)
@@ -121,42 +128,54 @@ func spared(s *situation.Situation, node *preemption.Node, units []*preemption.V
 	}
 	out := make(map[string]string, len(left))
 	for name, n := range left {
-		if node.Allocatable[name] > 0 {
+		if all := node.Allocatable[name]; all > 0 && all != scheduler.Unlimited {
 			out[name] = Amount(name, max(n, 0))
 		}
 	}
 	return out
 }
 
-// preemptors finds the pending pods that could evict the unit as things are.
-func preemptors(ctx context.Context, s *situation.Situation, e *explanation.EvictionRisk, unit *preemption.Victim, progress func(string)) error {
-	pending, _ := Pending(s)
-	for i, p := range pending {
-		if p.Priority <= unit.Priority || p.PreemptionPolicy == preemption.PreemptNever {
-			continue
-		}
-		progress(fmt.Sprintf("pod %d of %d", i+1, len(pending)))
-		x, err := s.Evaluator.Examine(ctx, s.Cluster, p)
-		if err != nil {
-			return fmt.Errorf("pod %s: %w", p, err)
-		}
-		if x.Outcome != preemption.OutcomePreempt {
-			continue
-		}
-		out := explanation.Preemptor{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority}
-		for _, c := range x.Candidates {
-			if !slices.ContainsFunc(c.Victims, func(v *preemption.Victim) bool { return slices.Contains(v.Pods, unit.Pods[0]) }) {
-				continue
+// preemptors plays the cluster out and finds the pods that evict the pod, and those that
+// would if they did not prefer another node.
+func preemptors(ctx context.Context, s *situation.Situation, e *explanation.EvictionRisk, pod *preemption.Pod, unit *preemption.Victim) error {
+	plan, err := workload.NewPlan(s, 0, nil)
+	if err != nil {
+		return err
+	}
+	m, err := predict.Everything(s, plan)
+	if err != nil {
+		return err
+	}
+	hasPod := func(v *preemption.Victim) bool { return slices.Contains(v.Pods, pod) }
+	m.Observe = func(d simulate.Decision) error {
+		p := d.Pods[0]
+		x := explanation.Preemptor{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Would: slices.ContainsFunc(d.Victims(), hasPod)}
+		if d.Gang != nil {
+			x.PodGroup = d.Gang.Gang.Name
+		} else if !x.Would && d.Outcome() == preemption.OutcomePreempt && p.Priority > unit.Priority {
+			d.Evaluator.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
+				return preemption.Status{Code: preemption.Unresolvable}, !slices.Contains(unit.Nodes, n)
 			}
-			if c.Node == x.Node {
-				out.Would, out.Instead = true, ""
-				break
+			here, err := d.Evaluator.Preempt(ctx, d.Cluster, p)
+			if err != nil {
+				return err
 			}
-			out.Instead = x.Node.Name
+			if slices.ContainsFunc(here.Victims, hasPod) {
+				x.Instead = d.Result.Node.Name
+			}
 		}
-		if out.Would || out.Instead != "" {
-			e.Preemptors = append(e.Preemptors, out)
+		if x.Would || x.Instead != "" {
+			e.Preemptors = slices.DeleteFunc(e.Preemptors, func(old explanation.Preemptor) bool { return old.Namespace == x.Namespace && old.Name == x.Name })
+			e.Preemptors = append(e.Preemptors, x)
 		}
+		return nil
+	}
+	r, err := m.Run(ctx)
+	if err != nil {
+		return err
+	}
+	if end := newEnding(r).pods[keyOf(pod)]; end != nil && end.Deleted != "" {
+		s.Note("the pod is deleted for another reason than preemption: %s", end.Deleted)
 	}
 	return nil
 }
@@ -171,17 +190,17 @@ func protection(s *situation.Situation, e *explanation.EvictionRisk, pod *preemp
 	}
 	for _, b := range e.Budgets {
 		if b.Violated {
-			say("budget %s/%s is used up: evicting it would violate the budget, so that nodes without such a victim are preferred; if there is none it goes all the same", b.Namespace, b.Name)
+			say("PDB %s/%s is exhausted: the scheduler prefers other victims, but evicts this pod if there are none", b.Namespace, b.Name)
 		} else {
 			more := "disruptions"
 			if b.DisruptionsAllowed == 1 {
 				more = "disruption"
 			}
-			say("budget %s/%s allows %d more %s: it does not protect the pod now", b.Namespace, b.Name, b.DisruptionsAllowed, more)
+			say("PDB %s/%s allows %d more %s: it does not protect the pod now", b.Namespace, b.Name, b.DisruptionsAllowed, more)
 		}
 	}
 	if len(e.Budgets) == 0 {
-		say("no budget covers it")
+		say("no PDB matches it")
 	}
 	if unit.Group != "" {
 		say("it goes only together with the %d pods of its group %s", len(unit.Pods), unit.Group)
@@ -189,11 +208,11 @@ func protection(s *situation.Situation, e *explanation.EvictionRisk, pod *preemp
 	object := kube.PodOf(pod)
 	switch {
 	case object != nil && IsMirror(object):
-		say("it is a static pod: its kubelet starts it again at once")
+		say("it is a static pod: it keeps running even if its mirror pod is evicted")
 	case pod.Termination != preemption.NotTerminating:
-		say("it is on its way out already")
+		say("it is already terminating")
 	case e.Owner == nil:
-		say("it has no controller: once evicted nobody creates it again")
+		say("it has no controller: once evicted it is not replaced")
 	case e.Owner.Kind == "DaemonSet":
 		say("it belongs to a DaemonSet: once evicted it waits for room on this node")
 	}

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/predict"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
@@ -26,38 +26,10 @@ func outcome(o preemption.Outcome) string {
 	return o.String()
 }
 
-// NotTried says why the scheduler does not try the pending pod, or why the command
-// cannot tell what it would do; "" if nothing keeps it.
-func NotTried(s *situation.Situation, pod *preemption.Pod) string {
-	p := kube.PodOf(pod)
-	switch {
-	case p == nil:
-		return ""
-	case p.DeletionTimestamp != nil:
-		return "it is being deleted"
-	case len(p.Spec.SchedulingGates) > 0:
-		var names []string
-		for _, g := range p.Spec.SchedulingGates {
-			names = append(names, g.Name)
-		}
-		return "it has scheduling gates: " + strings.Join(names, ", ")
-	case schedulerOf(p) != s.Scheduler:
-		return "it is for another scheduler: " + schedulerOf(p)
-	case len(p.Spec.ResourceClaims) > 0:
-		return "it claims devices (spec.resourceClaims), which are not looked at here"
-	}
-	return ""
-}
-
-// schedulerOf is the name of the pod's scheduler, which the API fills in.
-func schedulerOf(p *v1.Pod) string {
-	return cmp.Or(p.Spec.SchedulerName, v1.DefaultSchedulerName)
-}
-
 // setState works out the state of the pod from the decision on it.
 func setState(ctx context.Context, s *situation.Situation, r *Report) error {
 	e, x := &r.Explanation, r.Examination
-	if reason := NotTried(s, r.Pod); reason != "" {
+	if reason := s.NotTried(r.Pod); reason != "" {
 		e.State, e.StateReason, e.Message = explanation.StateNotTried, reason, ""
 		return nil
 	}
@@ -88,11 +60,7 @@ func setState(ctx context.Context, s *situation.Situation, r *Report) error {
 // fitsLater finds out whether a node takes the pod once the terminating pods are
 // gone. The scheduler may preempt on another one meanwhile.
 func fitsLater(ctx context.Context, s *situation.Situation, r *Report) error {
-	cluster, err := s.Later()
-	if err != nil {
-		return err
-	}
-	later, err := s.Evaluator.FitsAfterTermination(ctx, cluster, r.Pod)
+	later, err := s.Evaluator.FitsAfterTermination(ctx, s.Cluster, r.Pod)
 	if err != nil || later.Outcome != preemption.OutcomeWaiting {
 		return err
 	}
@@ -120,10 +88,6 @@ func terminating(s *situation.Situation, node string, wanted func(*preemption.Po
 	return waitingFor(s, pods)
 }
 
-// patience is how long a pod may be overdue before it is called stuck: the kubelet
-// and the API need a moment.
-const patience = time.Minute
-
 func waitingFor(s *situation.Situation, pods []*preemption.Pod) []explanation.Terminating {
 	var list []explanation.Terminating
 	for _, p := range pods {
@@ -137,7 +101,7 @@ func waitingFor(s *situation.Situation, pods []*preemption.Pod) []explanation.Te
 				t.GraceLeftSeconds = int64(left / time.Second)
 			} else {
 				t.OverdueSeconds = int64(-left / time.Second)
-				t.Stuck = -left > patience
+				t.Stuck = -left > predict.Patience
 			}
 		}
 		list = append(list, t)

@@ -7,7 +7,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
@@ -71,6 +70,9 @@ func violations(x *preemption.Examination) overdrawn {
 // covers reports whether the budget covers the pod by the release's rules: if it
 // does, the pod overdraws it when nothing is left.
 func covers(r preemption.Release, b *preemption.PodDisruptionBudget, p *preemption.Pod) bool {
+	if b.Namespace != p.Namespace {
+		return false
+	}
 	spent := *b
 	spent.Allowed, spent.Disrupted = 0, nil
 	violating, _ := r.FilterVictimsWithPDBViolation([]*preemption.Victim{preemption.NewPodVictim(p, nil)}, []*preemption.PodDisruptionBudget{&spent})
@@ -78,15 +80,10 @@ func covers(r preemption.Release, b *preemption.PodDisruptionBudget, p *preempti
 }
 
 func ownerOf(p *preemption.Pod) *explanation.Owner {
-	pod := kube.PodOf(p)
-	if pod == nil {
+	if p.Owner == (preemption.Owner{}) {
 		return nil
 	}
-	c := metav1.GetControllerOf(pod)
-	if c == nil {
-		return nil
-	}
-	return &explanation.Owner{Kind: c.Kind, Name: c.Name}
+	return &explanation.Owner{Kind: p.Owner.Kind, Name: p.Owner.Name}
 }
 
 // requests writes amounts as Kubernetes does.

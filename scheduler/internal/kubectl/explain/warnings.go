@@ -53,11 +53,11 @@ func warnOfVictims(s *situation.Situation, victims []explanation.Victim, warn fu
 		object := podOf(s, v.Namespace, v.Name)
 		switch {
 		case object != nil && IsMirror(object):
-			warn("victim %s is a static pod: its kubelet starts it again at once, so that evicting it frees nothing for long", name)
+			warn("victim %s is a static pod: only its mirror pod is deleted, so evicting it frees nothing", name)
 		case v.Terminating:
-			warn("victim %s is on its way out already", name)
+			warn("victim %s is already terminating", name)
 		case v.Owner == nil:
-			warn("victim %s has no controller: nobody creates it again", name)
+			warn("victim %s has no controller: it is not replaced", name)
 		case v.Owner.Kind == "DaemonSet":
 			warn("victim %s belongs to DaemonSet %s: it can go to no other node", name, v.Owner.Name)
 		case v.Owner.Kind == "StatefulSet":
@@ -89,12 +89,12 @@ func warnOfBudgets(victims []explanation.Victim, warn func(string, ...any)) {
 			for _, b := range v.Budgets {
 				names = append(names, b.Name)
 			}
-			warn("victim %s/%s is under several budgets (%s), which evictions through the API would refuse", v.Namespace, v.Name, strings.Join(names, ", "))
+			warn("victim %s/%s is under several PDBs (%s), which evictions through the API would refuse", v.Namespace, v.Name, strings.Join(names, ", "))
 		}
 		for _, b := range v.Budgets {
 			if name := b.Namespace + "/" + b.Name; b.DisruptionsAllowed <= 0 && !spent[name] {
 				spent[name] = true
-				warn("budget %s was used up before: it allows %d disruptions", name, b.DisruptionsAllowed)
+				warn("PDB %s was already exhausted: it allows %d disruptions", name, b.DisruptionsAllowed)
 			}
 		}
 	}

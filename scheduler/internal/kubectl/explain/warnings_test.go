@@ -45,12 +45,12 @@ func TestWarnings(t *testing.T) {
 	x := &preemption.Examination{Potential: 1000, Candidates: make([]*preemption.Candidate, 2)}
 	want := []string{
 		"victim ops/logs belongs to DaemonSet logs: it can go to no other node",
-		"victim ops/bare has no controller: nobody creates it again",
+		"victim ops/bare has no controller: it is not replaced",
 		"victim ops/db-0 belongs to StatefulSet db: it comes back under its own name once it is gone for good, and only where its volumes can be attached",
-		"victim ops/proxy-n1 is a static pod: its kubelet starts it again at once, so that evicting it frees nothing for long",
-		"victim ops/leaving is on its way out already",
-		"victim shop/web-1 is under several budgets (web, all), which evictions through the API would refuse",
-		"budget shop/web was used up before: it allows 0 disruptions",
+		"victim ops/proxy-n1 is a static pod: only its mirror pod is deleted, so evicting it frees nothing",
+		"victim ops/leaving is already terminating",
+		"victim shop/web-1 is under several PDBs (web, all), which evictions through the API would refuse",
+		"PDB shop/web was already exhausted: it allows 0 disruptions",
 		"3 victims belong to ReplicaSet shop/web",
 		"the node stays busy for up to 10m, the longest grace period of its victims",
 		"pod shop/waiting loses its nomination to the node",
@@ -59,7 +59,7 @@ func TestWarnings(t *testing.T) {
 	mirror := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "proxy-n1", Annotations: map[string]string{v1.MirrorPodAnnotationKey: "x"}}, Spec: v1.PodSpec{NodeName: "n1"}}
 	s, err := situation.New(&dump.Contents{Cluster: kube.Objects{
 		Nodes: []*v1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "n1"}}}, Pods: []*v1.Pod{mirror},
-	}}, preemption.Release137)
+	}}, preemption.Release137, nil, situation.Config{})
 	if err != nil {
 		t.Fatal(err)
 	}

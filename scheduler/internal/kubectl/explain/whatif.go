@@ -9,43 +9,17 @@ import (
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
-// WhatIf explains the decision with things changed, and says what it would be
-// without. The situation is left changed.
-func WhatIf(ctx context.Context, s *situation.Situation, pod *preemption.Pod, changes []situation.Change) (*Report, error) {
-	without, err := s.Evaluator.Preempt(ctx, s.Cluster, pod)
+// WhatIf describes the changes and the decision without them. It must be called before they
+// are made.
+func WhatIf(ctx context.Context, s *situation.Situation, pod *preemption.Pod, changes []situation.Change) (*explanation.WhatIf, error) {
+	without, err := s.EvaluatorFor(pod).Preempt(ctx, s.Cluster, pod)
 	if err != nil {
 		return nil, err
 	}
-	changed, err := Change(s, pod, changes)
-	if err != nil {
-		return nil, err
-	}
-	r, err := decideOn(ctx, s, changed)
-	if err != nil {
-		return nil, err
-	}
-	r.WhatIf = &explanation.WhatIf{Change: join(changes), Without: decision(without)}
+	w := &explanation.WhatIf{Without: decision(without)}
 	for _, c := range changes {
-		r.WhatIf.Changes = append(r.WhatIf.Changes, c.String())
+		w.Changes = append(w.Changes, c.String())
 	}
-	return r, addAftermath(ctx, s, r)
-}
-
-// Change makes the changes one after another and returns the pod as it is then.
-func Change(s *situation.Situation, pod *preemption.Pod, changes []situation.Change) (*preemption.Pod, error) {
-	var err error
-	for _, c := range changes {
-		if pod, err = s.Apply(c, pod); err != nil {
-			return nil, err
-		}
-	}
-	return pod, nil
-}
-
-func join(changes []situation.Change) string {
-	var list []string
-	for _, c := range changes {
-		list = append(list, c.String())
-	}
-	return strings.Join(list, ", ")
+	w.Change = strings.Join(w.Changes, ", ")
+	return w, s.Require(pod, without.Outcome)
 }

@@ -7,23 +7,29 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
-// Of returns the history that the contents tell. Wanted says which victims to
-// tell of.
-func Of(c *dump.Contents, wanted func(namespace string, labels map[string]string) bool) *explanation.History {
-	h := &history{contents: c, pods: make(map[types.UID]*v1.Pod), named: make(map[name]*v1.Pod), wanted: wanted, seen: make(map[name]int)}
+// Of returns the history of the victims in a namespace ("" for all) that match a selector.
+func Of(c *dump.Contents, namespace string, selector labels.Selector) *explanation.History {
+	h := &history{
+		contents: c, namespace: namespace, selector: selector, seen: make(map[name]int),
+		pods: make(map[types.UID]*v1.Pod), named: make(map[name]*v1.Pod), siblings: make(map[name][]*v1.Pod),
+	}
 	for _, p := range c.Cluster.Pods {
-		h.pods[p.UID] = p
+		if p.UID != "" {
+			h.pods[p.UID] = p
+		}
+		family := name{p.Namespace, stem(p.Name)}
+		h.siblings[family] = append(h.siblings[family], p)
 		h.named[name{p.Namespace, p.Name}] = p
 	}
 	h.fromEvents()
@@ -45,11 +51,14 @@ func Of(c *dump.Contents, wanted func(namespace string, labels map[string]string
 type name struct{ namespace, name string }
 
 type history struct {
-	contents *dump.Contents
-	pods     map[types.UID]*v1.Pod
-	named    map[name]*v1.Pod
-	wanted   func(string, map[string]string) bool
-	list     []explanation.Preemption
+	contents   *dump.Contents
+	pods       map[types.UID]*v1.Pod
+	named      map[name]*v1.Pod
+	siblings   map[name][]*v1.Pod // by the stem of their names
+	namespace  string
+	selector   labels.Selector
+	unlabelled int // victims that are gone, so that the selector cannot be applied to them
+	list       []explanation.Preemption
 	// seen tells where in the list a victim is that is still there: its event and its
 	// condition are about the same.
 	seen     map[name]int
@@ -66,11 +75,8 @@ var notes = []*regexp.Regexp{
 
 var kinds = map[string]string{"": "Pod", "pod": "Pod", "podgroup": "PodGroup", "compositepodgroup": "CompositePodGroup"}
 
-// The reasons of the scheduler's events, and of kubelets' events and pods.
-const (
-	preempted  = "Preempted"
-	preempting = "Preempting"
-)
+// preempting is the reason of kubelets' events and pods.
+const preempting = "Preempting"
 
 const (
 	byScheduler = "scheduler"
@@ -81,18 +87,18 @@ const (
 // that made room for a critical pod.
 func (h *history) fromEvents() {
 	for _, e := range h.contents.Events {
-		if e.Regarding.Kind != "Pod" || e.Reason != preempted && e.Reason != preempting {
+		if e.Regarding.Kind != "Pod" || !e.OfPreemption() {
 			continue
 		}
 		p := explanation.Preemption{Source: "event", By: byScheduler, Victim: h.victim(e.Regarding)}
-		if !h.wanted(e.Regarding.Namespace, h.labels(e.Regarding)) {
+		if !h.wanted(p.Victim) {
 			continue
 		}
 		if !e.When.IsZero() {
 			p.Time = &metav1.Time{Time: e.When.UTC()}
 		}
 		if e.Reason == preempting {
-			p.By = byKubelet
+			p.By, p.Node = byKubelet, e.Host
 		} else {
 			h.read(&p, e)
 		}
@@ -125,6 +131,9 @@ func (h *history) read(p *explanation.Preemption, e dump.Event) {
 			p.Node = "" // that of a group: its pods are on several
 		}
 		x := &explanation.PastPod{Kind: kinds[part("kind")], Namespace: part("namespace"), Name: part("name"), UID: part("uid")}
+		if r := e.Related; r != nil && r.Name != "" && cmp.Or(r.Kind, x.Kind) == x.Kind && (x.UID == "" || r.UID == "" || x.UID == string(r.UID)) {
+			x.Namespace, x.Name, x.UID = r.Namespace, r.Name, cmp.Or(x.UID, string(r.UID))
+		}
 		h.resolve(x)
 		p.Preemptor = x
 		return
@@ -192,11 +201,21 @@ func (h *history) victim(r v1.ObjectReference) explanation.PastPod {
 	return explanation.PastPod{Kind: "Pod", Namespace: r.Namespace, Name: r.Name, UID: string(r.UID), Gone: true}
 }
 
-func (h *history) labels(r v1.ObjectReference) map[string]string {
-	if p := h.pods[r.UID]; p != nil {
-		return p.Labels
+// wanted judges a victim that is gone by the other pods of its workload, and keeps it if
+// there are none.
+func (h *history) wanted(v explanation.PastPod) bool {
+	matches := func(p *v1.Pod) bool { return h.selector.Matches(labels.Set(p.Labels)) }
+	switch {
+	case h.namespace != "" && v.Namespace != h.namespace:
+		return false
+	case h.selector.Empty():
+		return true
+	case !v.Gone:
+		return matches(h.named[name{v.Namespace, v.Name}])
 	}
-	return nil
+	h.unlabelled++
+	siblings := h.siblings[name{v.Namespace, stem(v.Name)}]
+	return len(siblings) == 0 || slices.ContainsFunc(siblings, matches)
 }
 
 // add adds a preemption, or what is new of one that is known.
@@ -226,7 +245,7 @@ func (h *history) add(p explanation.Preemption) {
 func (h *history) fromConditions() {
 	for _, p := range h.contents.Cluster.Pods {
 		for _, c := range p.Status.Conditions {
-			if c.Type != v1.DisruptionTarget || c.Status != v1.ConditionTrue || !h.wanted(p.Namespace, p.Labels) {
+			if c.Type != v1.DisruptionTarget || c.Status != v1.ConditionTrue || !h.wanted(podOf(p)) {
 				continue
 			}
 			x := explanation.Preemption{Source: "condition", Victim: podOf(p), Node: p.Spec.NodeName}
@@ -275,10 +294,13 @@ func (h *history) fromNominations() {
 
 func (h *history) warnings() []string {
 	var list []string
-	if len(h.contents.Events) == 0 {
-		list = append(list, "no Events in the input: only victims that are still there are told of")
+	if len(h.contents.Events) == 0 && !h.contents.Live {
+		list = append(list, "no Events in the input: only victims that are still there are listed")
 	} else {
-		list = append(list, "events are kept for an hour unless the API server says otherwise: what was before is not told")
+		list = append(list, "events are kept for an hour unless the API server says otherwise: earlier preemptions are not listed")
+	}
+	if h.unlabelled > 0 {
+		list = append(list, fmt.Sprintf("victims that are gone, whose labels are unknown: %d; -l matches them by other pods of their workload, and keeps those that have none", h.unlabelled))
 	}
 	if h.gone > 0 {
 		list = append(list, fmt.Sprintf("preemptors that events name and that are not there any more, or not in the input: %d", h.gone))
@@ -326,8 +348,11 @@ func workloads(list []explanation.Preemption) []explanation.WorkloadHistory {
 	return out
 }
 
-// suffix is what a ReplicaSet or its Deployment adds to the names of pods.
-var suffix = regexp.MustCompile(`(-[a-z0-9]{5,10})?-[a-z0-9]{5}$`)
+// suffix is what controllers add to a name. Generated parts have no vowels, which tells
+// them from words.
+var suffix = regexp.MustCompile(`(-[bcdfghjklmnpqrstvwxz0-9]{6,10})?-[bcdfghjklmnpqrstvwxz0-9]{5}$`)
+
+func stem(pod string) string { return suffix.ReplaceAllString(pod, "") }
 
 // Workload names what the pod belongs to. That of a pod that is gone is told from
 // its name, if it has the form of one that a ReplicaSet gives.
@@ -338,7 +363,7 @@ func Workload(p *explanation.PastPod) string {
 	case p.Kind != "Pod":
 		return p.Kind + "/" + p.Name
 	case p.Gone && suffix.MatchString(p.Name):
-		return strings.TrimSuffix(p.Name, suffix.FindString(p.Name)) + "-*"
+		return stem(p.Name) + "-*"
 	}
 	return "Pod/" + p.Name
 }

@@ -1,102 +1,127 @@
-// Package live reads the objects that a decision depends on from a cluster. It
-// lists, and does nothing else.
+// Package live lists the objects that a question needs from an API server. It never
+// writes.
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"path"
+	"strings"
 
 	v1 "k8s.io/api/core/v1"
-	nodev1 "k8s.io/api/node/v1"
-	policyv1 "k8s.io/api/policy/v1"
-	schedulingv1 "k8s.io/api/scheduling/v1"
-	schedulingv1alpha3 "k8s.io/api/scheduling/v1alpha3"
-	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
-	storagev1 "k8s.io/api/storage/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/version"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/pager"
+	"sigs.k8s.io/json"
 
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
-// Fetch lists everything. Without nodes or pods there is nothing to decide on,
-// so that failing to list them is an error; what else may not be listed is
-// named in the notes. A kind that the cluster does not serve has no objects.
-func Fetch(ctx context.Context, client kubernetes.Interface) (*dump.Contents, []string, error) {
-	c := &dump.Contents{Live: true}
-	var notes []string
-	for _, kind := range []struct {
-		name     string
-		required bool
-		list     pager.ListPageFunc
-		add      func(runtime.Object)
-	}{
-		{"nodes", true, page(client.CoreV1().Nodes().List), to[v1.Node](&c.Cluster.Nodes)},
-		{"pods", true, page(client.CoreV1().Pods("").List), to[v1.Pod](&c.Cluster.Pods)},
-		{"poddisruptionbudgets", false, page(client.PolicyV1().PodDisruptionBudgets("").List), to[policyv1.PodDisruptionBudget](&c.Cluster.PodDisruptionBudgets)},
-		{"priorityclasses", false, page(client.SchedulingV1().PriorityClasses().List), to[schedulingv1.PriorityClass](&c.Cluster.PriorityClasses)},
-		{"podgroups", false, page(client.SchedulingV1beta1().PodGroups("").List), to[schedulingv1beta1.PodGroup](&c.Cluster.PodGroups)},
-		{"compositepodgroups", false, page(client.SchedulingV1alpha3().CompositePodGroups("").List), to[schedulingv1alpha3.CompositePodGroup](&c.Cluster.CompositePodGroups)},
-		{"namespaces", false, page(client.CoreV1().Namespaces().List), to[v1.Namespace](&c.Plugins.Namespaces)},
-		{"persistentvolumeclaims", false, page(client.CoreV1().PersistentVolumeClaims("").List), to[v1.PersistentVolumeClaim](&c.Plugins.PersistentVolumeClaims)},
-		{"persistentvolumes", false, page(client.CoreV1().PersistentVolumes().List), to[v1.PersistentVolume](&c.Plugins.PersistentVolumes)},
-		{"storageclasses", false, page(client.StorageV1().StorageClasses().List), to[storagev1.StorageClass](&c.Plugins.StorageClasses)},
-		{"csinodes", false, page(client.StorageV1().CSINodes().List), to[storagev1.CSINode](&c.Plugins.CSINodes)},
-		{"csidrivers", false, page(client.StorageV1().CSIDrivers().List), to[storagev1.CSIDriver](&c.Plugins.CSIDrivers)},
-		{"csistoragecapacities", false, page(client.StorageV1().CSIStorageCapacities("").List), to[storagev1.CSIStorageCapacity](&c.Plugins.CSIStorageCapacities)},
-		{"limitranges", false, page(client.CoreV1().LimitRanges("").List), to[v1.LimitRange](&c.LimitRanges)},
-		{"runtimeclasses", false, page(client.NodeV1().RuntimeClasses().List), to[nodev1.RuntimeClass](&c.RuntimeClasses)},
-		{"events", false, page(client.CoreV1().Events("").List), func(o runtime.Object) {
-			if e, ok := o.(*v1.Event); ok && dump.Tells(e) {
-				c.Events = append(c.Events, dump.CoreEvent(e))
-			}
-		}},
-		{"volumeattachments", false, page(client.StorageV1().VolumeAttachments().List), to[storagev1.VolumeAttachment](&c.Plugins.VolumeAttachments)},
-	} {
-		err := list(ctx, kind.list, kind.add)
-		switch {
-		case err == nil || apierrors.IsNotFound(err):
-		case kind.required || ctx.Err() != nil:
-			return nil, nil, fmt.Errorf("list %s: %w", kind.name, err)
-		default:
-			notes = append(notes, fmt.Sprintf("cannot list %s, so there are taken to be none: %v", kind.name, err))
-		}
-	}
-	return c, notes, nil
+// A Reader fills Contents. A list that fails is recorded there as unread.
+type Reader struct {
+	Contents *dump.Contents
+	client   *rest.RESTClient
 }
 
-// list goes through all objects, page by page. Where a page has expired meanwhile, as
-// in a busy cluster, it asks for all of them at once: walking the pages alone would not.
-func list(ctx context.Context, fetch pager.ListPageFunc, add func(runtime.Object)) error {
-	all, _, err := pager.New(fetch).List(ctx, metav1.ListOptions{})
-	if err != nil {
+// NewReader returns a reader for the cluster of a configuration.
+func NewReader(config *rest.Config) (*Reader, error) {
+	config = rest.CopyConfig(config)
+	// Requests are sequential. The default of 5 a second would take a minute for the 300
+	// pages of the largest cluster's pods.
+	config.QPS, config.Burst = 50, 300
+	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
+	config.UserAgent = cmp.Or(config.UserAgent, rest.DefaultKubernetesUserAgent())
+	client, err := rest.UnversionedRESTClientFor(config)
+	return &Reader{Contents: &dump.Contents{Live: true}, client: client}, err
+}
+
+// Version returns the API server's version, or "" if it does not tell.
+func (r *Reader) Version(ctx context.Context) string {
+	var v version.Info
+	data, err := r.client.Get().AbsPath("/version").DoRaw(ctx)
+	if err != nil || json.UnmarshalCaseSensitivePreserveInts(data, &v) != nil {
+		return ""
+	}
+	return v.GitVersion
+}
+
+// A query selects objects of one resource.
+type query struct{ resource, namespace, fields string }
+
+// listIf lists whole resources if they are needed.
+func (r *Reader) listIf(ctx context.Context, needed bool, resources ...string) {
+	if needed {
+		for _, resource := range resources {
+			r.list(ctx, query{resource: resource})
+		}
+	}
+}
+
+func (r *Reader) list(ctx context.Context, q query) {
+	if err := r.try(ctx, q); err != nil {
+		r.Contents.SetUnread(q.resource, err)
+	}
+}
+
+// try lists the first version of a resource that the cluster serves.
+func (r *Reader) try(ctx context.Context, q query) (err error) {
+	kind := dump.KindOf(q.resource)
+	for _, version := range kind.Versions {
+		var all runtime.Object
+		// If a page expires, as in a busy cluster, the pager asks for all objects at once.
+		all, _, err = pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+			return r.page(ctx, kind, version, q.namespace, o)
+		}).List(ctx, metav1.ListOptions{FieldSelector: q.fields})
+		if apierrors.IsNotFound(err) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		objects, err := meta.ExtractList(all)
+		r.Contents.Set(kind, objects)
 		return err
 	}
-	return meta.EachListItem(all, func(o runtime.Object) error {
-		add(o)
+	if kind.Group == resourcev1.GroupName || strings.HasSuffix(kind.Name, "PodGroup") {
+		return nil // behind feature gates; every cluster serves the others
+	}
+	return err
+}
+
+func (r *Reader) page(ctx context.Context, kind *dump.Kind, version, namespace string, o metav1.ListOptions) (runtime.Object, error) {
+	list, err := scheme.Scheme.New(schema.GroupVersionKind{Group: kind.Group, Version: kind.Versions[0], Kind: kind.Name + "List"})
+	if err != nil {
+		return nil, err
+	}
+	root, accept := path.Join("/apis", kind.Group), runtime.ContentTypeJSON
+	if kind.Group == "" {
+		root = "/api"
+	}
+	if version == kind.Versions[0] { // only JSON decodes into the type of another version
+		accept = runtime.ContentTypeProtobuf + "," + accept
+	}
+	var contentType string
+	result := r.client.Get().AbsPath(root, version).NamespaceIfScoped(namespace, namespace != "").Resource(kind.Resource).
+		SpecificallyVersionedParams(&o, scheme.ParameterCodec, v1.SchemeGroupVersion).SetHeader("Accept", accept).
+		Do(ctx).ContentType(&contentType)
+	if data, failed := result.Raw(); failed != nil || contentType == runtime.ContentTypeProtobuf {
+		err = result.Into(list)
+	} else if json.UnmarshalCaseSensitivePreserveInts(data, list) != nil || !strings.HasSuffix(list.GetObjectKind().GroupVersionKind().Kind, "List") {
+		err = fmt.Errorf("the server's answer is not a list of %s: %.60q", kind.Resource, data)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return list, meta.EachListItem(list, func(x runtime.Object) error {
+		x.(metav1.Object).SetManagedFields(nil) // most of an object's memory
 		return nil
 	})
-}
-
-// page adapts a typed list call.
-func page[L runtime.Object](list func(context.Context, metav1.ListOptions) (L, error)) pager.ListPageFunc {
-	return func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-		return list(ctx, opts)
-	}
-}
-
-// to appends listed objects to a slice.
-func to[T any, P interface {
-	*T
-	runtime.Object
-}](list *[]P) func(runtime.Object) {
-	return func(o runtime.Object) {
-		if x, ok := o.(P); ok {
-			*list = append(*list, x)
-		}
-	}
 }

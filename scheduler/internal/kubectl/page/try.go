@@ -100,7 +100,7 @@ func try(ctx context.Context, s *situation.Situation, pod *preemption.Pod, text 
 	if pod, err = changed.Apply(change, pod); err != nil {
 		return nil
 	}
-	r, err := s.Evaluator.Preempt(ctx, changed.Cluster, pod)
+	r, err := changed.EvaluatorFor(pod).Preempt(ctx, changed.Cluster, pod)
 	if err != nil || r.Outcome != preemption.OutcomeFits && r.Outcome != preemption.OutcomePreempt {
 		return nil
 	}

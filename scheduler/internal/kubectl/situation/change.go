@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -10,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	schedutil "k8s.io/kubernetes/pkg/scheduler/util"
+	"k8s.io/utils/ptr"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -23,22 +25,24 @@ type Change struct {
 	apply func(s *Situation, pod *preemption.Pod) (*preemption.Pod, error)
 	// OfCluster says that it changes something else than the pod.
 	OfCluster bool
+	// Unfolds says that it takes time, so that one scheduling cycle cannot show its effect.
+	Unfolds bool
 	// Replicas is how many pods there are to be, 0 for no change.
 	Replicas int
 }
 
 // ChangeForms are what a change can look like.
 const ChangeForms = `priority=N, priorityClass=NAME, preemptionPolicy=Never|PreemptLowerPriority, RESOURCE=QUANTITY, ` +
-	`"budget NAME=N", "node NAME=add|remove|cordon|uncordon", replicas=N`
+	`"budget NAME=N", "node NAME=add|remove|cordon|uncordon|drain|fail", "nodes SELECTOR=ACTION", replicas=N`
 
 // ParseChange reads a change of one of the [ChangeForms]. The name of a budget or
 // node may follow a slash instead of a blank; that of a budget may be preceded by
 // its namespace and a slash.
 func ParseChange(text string) (Change, error) {
 	c := Change{text: text}
-	what, value, ok := strings.Cut(text, "=")
-	what, value = strings.TrimSpace(what), strings.TrimSpace(value)
-	if !ok || what == "" || value == "" {
+	last := strings.LastIndexByte(text, '=') // a selector may have more
+	what, value := strings.TrimSpace(text[:max(last, 0)]), strings.TrimSpace(text[last+1:])
+	if what == "" || value == "" {
 		return c, fmt.Errorf("%q is no change: want %s", text, ChangeForms)
 	}
 	var err error
@@ -48,6 +52,9 @@ func ParseChange(text string) (Change, error) {
 	} else if name, ok := prefixed(what, "node", "no"); ok {
 		c.OfCluster = true
 		c.apply, err = nodeChange(name, value)
+	} else if selector, ok := prefixed(what, "nodes"); ok {
+		c.OfCluster = true
+		c.apply, err = nodesChange(selector, value)
 	} else {
 		switch what {
 		case "priority":
@@ -68,6 +75,7 @@ func ParseChange(text string) (Change, error) {
 	if err != nil {
 		return c, fmt.Errorf("%q: %w", text, err)
 	}
+	c.Unfolds = c.OfCluster && (value == "drain" || value == "fail")
 	return c, nil
 }
 
@@ -100,6 +108,16 @@ func (s *Situation) Apply(c Change, pod *preemption.Pod) (*preemption.Pod, error
 	return pod, nil
 }
 
+// ApplyAll makes the changes in order.
+func (s *Situation) ApplyAll(changes []Change, pod *preemption.Pod) (_ *preemption.Pod, err error) {
+	for _, c := range changes {
+		if pod, err = s.Apply(c, pod); err != nil {
+			return nil, err
+		}
+	}
+	return pod, nil
+}
+
 type applier = func(*Situation, *preemption.Pod) (*preemption.Pod, error)
 
 func priorityChange(value string) (applier, error) {
@@ -121,7 +139,8 @@ func classChange(name string) applier {
 		if err != nil {
 			return nil, err
 		}
-		changed := *pod
+		changed, object := *pod, *kube.PodOf(pod)
+		object.Spec.PriorityClassName, changed.Object = name, &object
 		changed.Priority, changed.PreemptionPolicy = created.Priority, created.PreemptionPolicy
 		return &changed, nil
 	}
@@ -133,7 +152,7 @@ func (s *Situation) OfClass(name string) (*preemption.Pod, error) {
 	p.Namespace, p.Name = "default", "pod"
 	created, err := kube.Pod(p, s.Classes)
 	if err != nil {
-		return nil, fmt.Errorf("there is no PriorityClass %s", name)
+		return nil, cmp.Or(s.Contents.Require("priorityclasses"), fmt.Errorf("there is no PriorityClass %s", name))
 	}
 	return created, nil
 }
@@ -160,14 +179,34 @@ func resourceChange(name, value string) (applier, error) {
 		return nil, err
 	}
 	return func(_ *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
-		changed := *pod
-		changed.Requests = maps.Clone(pod.Requests)
-		if changed.Requests == nil {
-			changed.Requests = preemption.Resources{}
-		}
-		changed.Requests[name] = amount
-		return &changed, nil
+		return Requesting(pod, name, amount), nil
 	}, nil
+}
+
+// Requesting returns the pod with another total request, in its object too: scores,
+// quotas and devices go by that.
+func Requesting(pod *preemption.Pod, name string, amount int64) *preemption.Pod {
+	changed, object, key := *pod, kube.PodOf(pod).DeepCopy(), v1.ResourceName(name)
+	changed.Requests, changed.Object = preemption.Resources{}, object
+	maps.Copy(changed.Requests, pod.Requests)
+	changed.Requests[name] = amount
+
+	spec := &object.Spec
+	delete(spec.Overhead, key)
+	delete(ptr.Deref(spec.Resources, v1.ResourceRequirements{}).Requests, key)
+	total := resource.NewQuantity(amount, resource.DecimalSI)
+	if name == preemption.CPU {
+		total.SetMilli(amount)
+	}
+	for _, containers := range [][]v1.Container{spec.Containers, spec.InitContainers} {
+		for i := range containers {
+			requests := v1.ResourceList{}
+			maps.Copy(requests, containers[i].Resources.Requests)
+			requests[key], containers[i].Resources.Requests = *total, requests
+			total = &resource.Quantity{} // the first container has it all
+		}
+	}
+	return &changed
 }
 
 // ParseAmount reads how much of a resource is requested.
@@ -201,11 +240,12 @@ func budgetChange(name, value string) (applier, error) {
 		return nil, fmt.Errorf("%q is no number of disruptions", value)
 	}
 	return func(s *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
-		return pod, s.setBudget(name, pod.Namespace, int32(n))
+		return pod, s.SetBudget(name, pod.Namespace, int32(n))
 	}, nil
 }
 
-func (s *Situation) setBudget(name, namespace string, allowed int32) error {
+// SetBudget sets what a PDB allows. Its name may include another namespace.
+func (s *Situation) SetBudget(name, namespace string, allowed int32) error {
 	if ns, rest, ok := strings.Cut(name, "/"); ok {
 		namespace, name = ns, rest
 	}

@@ -1,56 +1,61 @@
 package situation
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
 )
 
-// nodeChange adds a node like the one named, removes it with all its pods, or
-// (un)cordons it.
-func nodeChange(name, value string) (applier, error) {
-	change := map[string]func(*Situation, *preemption.Node) error{
-		"add":      (*Situation).addLike,
-		"remove":   (*Situation).removeNode,
-		"cordon":   func(s *Situation, n *preemption.Node) error { return s.cordon(n, true) },
-		"uncordon": func(s *Situation, n *preemption.Node) error { return s.cordon(n, false) },
-	}[value]
-	if change == nil {
-		return nil, fmt.Errorf("%q cannot be done to a node: want add, remove, cordon or uncordon", value)
-	}
-	return func(s *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
-		n := s.Cluster.Node(name)
-		if n == nil {
-			return nil, fmt.Errorf("there is no node %s", name)
-		}
-		return pod, change(s, n)
-	}, nil
+var nodeActions = map[string]func(*Situation, *preemption.Node) error{
+	"add":      (*Situation).addLike,
+	"remove":   (*Situation).removeNode,
+	"cordon":   func(s *Situation, n *preemption.Node) error { return s.editNode(n, cordon) },
+	"uncordon": func(s *Situation, n *preemption.Node) error { return s.editNode(n, uncordon) },
+	"drain": func(s *Situation, n *preemption.Node) error {
+		s.Drained[n.Name] = true
+		return s.editNode(n, cordon)
+	},
+	"fail": func(s *Situation, n *preemption.Node) error {
+		s.Failed[n.Name] = true
+		return s.editNode(n, markUnreachable)
+	},
 }
 
-// addLike adds an empty node that is like another one but for its name.
-func (s *Situation) addLike(n *preemption.Node) error {
-	object := kube.NodeOf(n).DeepCopy()
-	for i := 1; ; i++ {
-		object.Name = fmt.Sprintf("%s-added-%d", n.Name, i)
-		if s.Cluster.Node(object.Name) == nil {
-			break
-		}
-	}
-	if object.Labels[v1.LabelHostname] != "" {
-		object.Labels[v1.LabelHostname] = object.Name
-	}
-	object.UID = ""
-	uncordon(object)
-	added, err := kube.Node(object)
+func nodeChange(name, action string) (applier, error) {
+	return changeNodes(action, func(n *preemption.Node) bool { return n.Name == name }, "there is no node "+name)
+}
+
+func nodesChange(selector, action string) (applier, error) {
+	parsed, err := labels.Parse(selector)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	s.Notes = append(s.Notes, fmt.Sprintf("node %s was added, like %s and empty: the pods of DaemonSets that it would get were left out", added.Name, n.Name))
-	return s.Cluster.AddNode(added)
+	return changeNodes(action, func(n *preemption.Node) bool { return parsed.Matches(labels.Set(n.Labels)) }, "no node has the labels "+selector)
+}
+
+func changeNodes(action string, chosen func(*preemption.Node) bool, ifNone string) (applier, error) {
+	change := nodeActions[action]
+	if change == nil {
+		return nil, fmt.Errorf("%q cannot be done to a node: want add, remove, cordon, uncordon, drain or fail", action)
+	}
+	return func(s *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
+		nodes := slices.DeleteFunc(slices.Clone(s.Cluster.Nodes()), func(n *preemption.Node) bool { return !chosen(n) })
+		if len(nodes) == 0 {
+			return nil, errors.New(ifNone)
+		}
+		for _, n := range nodes {
+			if err := change(s, n); err != nil {
+				return nil, err
+			}
+		}
+		return pod, nil
+	}, nil
 }
 
 // removeNode removes the node with its pods, which go nowhere.
@@ -70,18 +75,30 @@ func (s *Situation) removeNode(n *preemption.Node) error {
 	return s.Cluster.RemoveNode(n.Name)
 }
 
-func (s *Situation) cordon(n *preemption.Node, on bool) error {
+func (s *Situation) editNode(n *preemption.Node, edit func(*v1.Node)) error {
 	object := kube.NodeOf(n).DeepCopy()
-	uncordon(object)
-	if on {
-		object.Spec.Unschedulable = true
-		object.Spec.Taints = append(object.Spec.Taints, v1.Taint{Key: v1.TaintNodeUnschedulable, Effect: v1.TaintEffectNoSchedule})
-	}
+	edit(object)
 	changed, err := kube.Node(object)
 	if err != nil {
 		return err
 	}
-	return s.Cluster.UpdateNode(changed)
+	return s.Cluster.UpdateNode(s.Plugins.Node(changed))
+}
+
+// MarksFailure reports whether the taint is that of an unreachable or unready node.
+func MarksFailure(t v1.Taint) bool {
+	return t.Key == v1.TaintNodeUnreachable || t.Key == v1.TaintNodeNotReady
+}
+
+func markUnreachable(n *v1.Node) {
+	n.Spec.Taints = append(slices.DeleteFunc(n.Spec.Taints, MarksFailure),
+		v1.Taint{Key: v1.TaintNodeUnreachable, Effect: v1.TaintEffectNoSchedule}, v1.Taint{Key: v1.TaintNodeUnreachable, Effect: v1.TaintEffectNoExecute})
+}
+
+func cordon(n *v1.Node) {
+	uncordon(n)
+	n.Spec.Unschedulable = true
+	n.Spec.Taints = append(n.Spec.Taints, v1.Taint{Key: v1.TaintNodeUnschedulable, Effect: v1.TaintEffectNoSchedule})
 }
 
 // uncordon takes the mark and the taint that cordoning puts on a node.

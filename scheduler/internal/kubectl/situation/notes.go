@@ -2,6 +2,7 @@ package situation
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
 // notes says what is missing or wrong in the input, and what that means.
@@ -18,22 +20,35 @@ func (s *Situation) notes() []string {
 	var notes []string
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 
-	if strange := c.StrangeVersions(); len(strange) > 0 {
-		note("passed over, as only other versions of their API can be read: %s", strings.Join(strange, ", "))
+	if len(c.Cluster.Pods) == 0 {
+		note("no pods in the input: every node counts as empty")
+	}
+	if s.Manifest != nil {
+		notes = append(notes, s.Manifest.Warnings()...)
+	}
+	if i := slices.IndexFunc(c.Cluster.Pods, DeferredResize); i >= 0 && s.State.Release.String() >= "1.37" {
+		p := c.Cluster.Pods[i]
+		note("deferred resizes, such as that of %s/%s, may evict pods (alpha in 1.37, on by default in 1.38): that is not modelled", p.Namespace, p.Name)
+	}
+	if s.devicesKnown && s.State.Release.String() >= "1.38" {
+		note("cpu and memory that devices take from their nodes (1.38) are not modelled")
+	}
+	if s.devicesKnown && slices.ContainsFunc(c.Cluster.Pods, func(p *v1.Pod) bool { return p.Spec.NodeName != "" && !kube.Finished(p) && !s.Plugins.KnowsDevices(p) }) {
+		note("ResourceClaims of running pods are missing from the input: their devices count as free")
 	}
 	if other := c.OtherKinds(); len(other) > 0 {
-		note("passed over, as filters and preemption do not look at them here: %s", strings.Join(other, ", "))
+		note("kinds passed over because no answer depends on them: %d (%.200s)", len(other), strings.Join(other, ", "))
 	}
 	if n := onlyNamespace(c.Cluster.Pods); n != "" && !c.Live {
-		note("all pods of the input are of namespace %s: was it dumped without -A? Pods that are not there hold no room", n)
+		note("all pods of the input are of namespace %s: was it dumped without -A? Missing pods make nodes look emptier", n)
 	}
 	if names := defaultClasses(c.Cluster.PriorityClasses); len(names) > 1 {
 		note("%d PriorityClasses are the global default (%s): the one of the smallest value holds", len(names), strings.Join(names, ", "))
 	}
-	if len(c.Cluster.PodDisruptionBudgets) == 0 {
+	if len(c.Cluster.PodDisruptionBudgets) == 0 && !c.Live {
 		note("no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected")
 	}
-	if len(c.Plugins.Namespaces) == 0 && slices.ContainsFunc(c.Cluster.Pods, selectsNamespaces) {
+	if len(c.Plugins.Namespaces) == 0 && s.selectsNamespaces {
 		note("no Namespaces in the input: affinity terms that select namespaces by label select none")
 	}
 	known := make(map[string]bool, len(c.Cluster.Nodes))
@@ -72,18 +87,38 @@ func (s *Situation) NotesOn(pod *preemption.Pod) []string {
 	if other := s.Cluster.Pod(pod.Namespace, pod.Name); other != nil && other.NodeName != "" {
 		note("there is a pod of that name on node %s: this one was judged as one more", other.NodeName)
 	}
-	if usesClaims(p) {
-		s.noteVolumes(note)
-	}
-	return notes
+	return append(notes, s.Plugins.Ignored(pod)...)
 }
 
-func (s *Situation) noteVolumes(note func(string, ...any)) {
-	o := s.Contents.Plugins
-	if len(o.PersistentVolumeClaims) == 0 {
-		note("no PersistentVolumeClaims in the input: the pod's volumes were not looked at")
-		return
+// Note adds a warning, once.
+func (s *Situation) Note(format string, args ...any) {
+	if note := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, note) {
+		s.Notes = append(s.Notes, note)
 	}
+}
+
+// Ignored says which of a pod's needs the input is not enough for.
+func (l *Ledger) Ignored(pod *preemption.Pod) (notes []string) {
+	s, p := l.situation, kube.PodOf(pod)
+	if !l.KnowsDevices(p) && s.Cluster.Pod(p.Namespace, p.Name) != pod {
+		notes = append(notes, "ResourceClaims, DeviceClasses or ResourceSlices are missing from the input: the device claims of new pods are ignored")
+	}
+	if s.Contents.Live {
+		return notes
+	}
+	for _, name := range slices.Sorted(maps.Keys(pod.Requests)) {
+		offers := func(n *preemption.Node) bool { return n.Allocatable[name] > 0 }
+		if strings.Contains(name, "/") && !s.devicesKnown && s.State.Release.String() >= "1.36" && !slices.ContainsFunc(s.State.Nodes, offers) {
+			notes = append(notes, "no node offers "+name+", and the input lacks the DeviceClasses and ResourceSlices that might")
+		}
+	}
+	if !dump.UsesVolumeClaims(&p.Spec) {
+		return notes
+	}
+	if !l.KnowsVolumes(p) {
+		return append(notes, "no PersistentVolumeClaims in the input: volumes are ignored")
+	}
+	o := s.Contents.Plugins
 	var missing []string
 	for kind, n := range map[string]int{
 		"PersistentVolumes": len(o.PersistentVolumes),
@@ -95,8 +130,9 @@ func (s *Situation) noteVolumes(note func(string, ...any)) {
 		}
 	}
 	if slices.Sort(missing); len(missing) > 0 {
-		note("no %s in the input: what was found out about the pod's volumes may be wrong", strings.Join(missing, ", no "))
+		notes = append(notes, "no "+strings.Join(missing, ", no ")+" in the input: the answer may be wrong for pods with volumes")
 	}
+	return notes
 }
 
 // onlyNamespace returns the namespace of all pods, "" where there are several, or
@@ -122,25 +158,4 @@ func defaultClasses(classes []*schedulingv1.PriorityClass) []string {
 		}
 	}
 	return names
-}
-
-func usesClaims(p *v1.Pod) bool {
-	return slices.ContainsFunc(p.Spec.Volumes, func(v v1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
-}
-
-func selectsNamespaces(p *v1.Pod) bool {
-	a := p.Spec.Affinity
-	if a == nil {
-		return false
-	}
-	var terms []v1.PodAffinityTerm
-	if a.PodAffinity != nil {
-		terms = append(terms, a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution...)
-	}
-	if a.PodAntiAffinity != nil {
-		terms = append(terms, a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution...)
-	}
-	return slices.ContainsFunc(terms, func(t v1.PodAffinityTerm) bool {
-		return t.NamespaceSelector != nil && (len(t.NamespaceSelector.MatchLabels) > 0 || len(t.NamespaceSelector.MatchExpressions) > 0)
-	})
 }

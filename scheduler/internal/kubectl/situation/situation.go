@@ -5,16 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler"
 	"example.com/preemption/scheduler/internal/kubectl/admission"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/simulate"
 )
 
 // A Situation is a cluster, and a scheduler that decides on it.
@@ -22,7 +25,9 @@ type Situation struct {
 	Contents  *dump.Contents
 	State     preemption.ClusterState
 	Cluster   *preemption.Cluster
-	Plugins   *scheduler.Scheduler
+	Plugins   *Ledger
+	Manifest  *dump.Manifest // nil without one
+	Config    Config
 	Evaluator preemption.Evaluator
 	Classes   *kube.PriorityClasses
 	// Scheduler is the name of the scheduler that is asked about.
@@ -32,9 +37,15 @@ type Situation struct {
 	// Notes are what has to be known about the input.
 	Notes []string
 
-	// promised are the pods before in the queue that get a place once what is
-	// terminating is gone, and where.
-	promised map[*preemption.Pod]string
+	// Drained and Failed are the nodes that changes have marked so.
+	Drained, Failed map[string]bool
+	// Progress is told what takes long.
+	Progress func(string)
+
+	objects                         scheduler.Objects // those of Contents, and of added nodes
+	planned                         map[types.NamespacedName]*v1.PersistentVolumeClaim
+	created                         *preemption.Pod
+	devicesKnown, selectsNamespaces bool
 
 	// aside are pending pods that share their name with one on a node. They are not
 	// in the cluster.
@@ -44,9 +55,17 @@ type Situation struct {
 // New resolves the objects under the rules of a release. Ages in a dump are counted
 // from the latest time that its objects speak of, so that the same dump always
 // gives the same ages.
-func New(c *dump.Contents, release preemption.Release) (*Situation, error) {
+func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, config Config) (*Situation, error) {
+	if err := c.Require("nodes", "pods"); err != nil {
+		return nil, err
+	}
+	if manifest != nil {
+		if err := manifest.ApplyTo(c); err != nil {
+			return nil, err
+		}
+	}
 	if len(c.Cluster.Nodes) == 0 {
-		return nil, fmt.Errorf("the input has no nodes, so there is nowhere to go for any pod%s", passedOver(c))
+		return nil, fmt.Errorf("the input has no nodes, so there is nowhere to go for any pod%s", strings.Join(append([]string{passedOver(c)}, c.Warnings()...), "; "))
 	}
 	state, err := c.Cluster.State(release)
 	if err != nil {
@@ -55,29 +74,61 @@ func New(c *dump.Contents, release preemption.Release) (*Situation, error) {
 		}
 		return nil, err
 	}
-	var aside []*preemption.Pod
-	state.Pods, aside = setAside(state.Pods)
-	cluster, err := preemption.NewCluster(state)
-	if err != nil {
-		return nil, err
-	}
-	plugins, err := scheduler.New(c.Plugins)
-	if err != nil {
-		return nil, err
-	}
 	s := &Situation{
-		Contents:  c,
-		State:     state,
-		Cluster:   cluster,
-		Plugins:   plugins,
-		Evaluator: preemption.Evaluator{Filters: plugins.Filters(), Parallelism: runtime.GOMAXPROCS(0)},
+		Contents: c, State: state, Manifest: manifest, Config: config, Scheduler: v1.DefaultSchedulerName, Now: Now(c),
+		Evaluator: preemption.Evaluator{Parallelism: runtime.GOMAXPROCS(0)},
 		Classes:   kube.NewPriorityClasses(c.Cluster.PriorityClasses),
-		Scheduler: v1.DefaultSchedulerName,
-		Now:       Now(c),
-		aside:     aside,
+		Drained:   map[string]bool{}, Failed: map[string]bool{}, Progress: func(string) {},
+		objects: c.Plugins, planned: map[types.NamespacedName]*v1.PersistentVolumeClaim{},
 	}
-	s.Notes = s.notes()
+	s.State.Pods, s.aside = setAside(state.Pods)
+	s.selectsNamespaces = slices.ContainsFunc(c.Cluster.Pods, func(p *v1.Pod) bool { return dump.SelectsNamespaces(&p.Spec) })
+	s.devicesKnown = len(c.Plugins.DeviceClasses) > 0 && (c.Live || len(c.Plugins.ResourceSlices) > 0) && c.Require("resourceslices", "resourceclaims") == nil
+	if err := s.resetPlugins(); err != nil {
+		return nil, err
+	}
+	for i, n := range s.State.Nodes {
+		s.State.Nodes[i] = s.Plugins.Node(n)
+	}
+	if s.Cluster, err = preemption.NewCluster(s.State); err != nil {
+		return nil, err
+	}
+	s.applyConfig()
+	s.Notes = append(s.notes(), s.Notes...)
 	return s, nil
+}
+
+// resetPlugins builds the plugins for the present objects.
+func (s *Situation) resetPlugins() error {
+	ledger, err := s.NewLedger()
+	if err != nil {
+		return err
+	}
+	if s.Plugins, s.Evaluator.Filters = ledger, ledger.Filters(); s.created != nil {
+		_, _, err = ledger.Create(s.created)
+	}
+	return err
+}
+
+// Create creates the one new pod of a single cycle, with its claims. It returns nil if a
+// quota refuses the pod.
+func (s *Situation) Create(p *preemption.Pod) (*preemption.Pod, error) {
+	s.created = p
+	created, _, err := s.Plugins.Create(p)
+	return created, err
+}
+
+// During returns the situation in which a simulation makes a decision.
+func (s *Situation) During(d simulate.Decision, l *Ledger) *Situation {
+	now := *s
+	now.Cluster, now.Plugins, now.Evaluator, now.Now = d.Cluster, l, d.Evaluator, s.Now.Add(d.At)
+	now.Evaluator.Contrast, now.State.DisruptionBudgets = s.Evaluator.Contrast, d.Cluster.DisruptionBudgets()
+	return &now
+}
+
+// convert counts a pod's requests as the cluster's release does.
+func (s *Situation) convert(p *v1.Pod) (*preemption.Pod, error) {
+	return kube.Pod(p, s.Classes)
 }
 
 // passedOver names the kinds in the input that are of no use.
@@ -116,6 +167,9 @@ func (s *Situation) Pending(namespace, name string) (*preemption.Pod, error) {
 		}
 	}
 	p, err := s.find(namespace, name)
+	if err == nil && p.NodeName != "" && DeferredResize(kube.PodOf(p)) {
+		return nil, fmt.Errorf("pod %s is on node %s and its resize is deferred: preemption for resizes (alpha in 1.37, on by default in 1.38) is not modelled", p, p.NodeName)
+	}
 	if err == nil && p.NodeName != "" {
 		return nil, fmt.Errorf("pod %s is not pending: it is on node %s (kubectl preemption can-evict %s -n %s tells who could evict it)", p, p.NodeName, name, namespace)
 	}
@@ -147,7 +201,11 @@ func (s *Situation) find(namespace, name string) (*preemption.Pod, error) {
 			return nil, fmt.Errorf("pod %s/%s is not pending: it is on node %s, which is unknown", namespace, name, p.Spec.NodeName)
 		}
 	}
-	return nil, NotThere("pod", namespace, name, elsewhere)
+	err := NotThere("pod", namespace, name, elsewhere)
+	if warnings := s.Contents.Warnings(); len(warnings) > 0 && len(elsewhere) == 0 && !s.Contents.Live {
+		err = fmt.Errorf("%w; %s", err, strings.Join(warnings, "; "))
+	}
+	return nil, err
 }
 
 // NotThere is the error that there is no such object, with the namespaces that have
@@ -166,63 +224,14 @@ func NotThere(kind, namespace, name string, elsewhere []string) error {
 // pending one, as the API server would store it. What was done to it, and what
 // could not be, is added to the notes.
 func (s *Situation) Add(p *v1.Pod) (*preemption.Pod, error) {
-	admitted, notes, err := admission.Admit(p, s.Contents)
+	admitted, notes, err := admission.Admit(p, s.Contents, s.State.Release)
 	if err != nil {
 		return nil, err
 	}
-	s.Notes = append(s.Notes, notes...)
-	return kube.Pod(admitted, s.Classes)
-}
-
-// Promise notes that the pending pod takes its place on the node once what is
-// terminating there is gone.
-func (s *Situation) Promise(p *preemption.Pod, node string) {
-	if s.promised == nil {
-		s.promised = make(map[*preemption.Pod]string)
+	for _, note := range notes {
+		s.Note("%s", note)
 	}
-	s.promised[p] = node
-}
-
-// Later returns the cluster with the pods that were promised a place holding it.
-func (s *Situation) Later() (*preemption.Cluster, error) {
-	if len(s.promised) == 0 {
-		return s.Cluster, nil
-	}
-	c := s.Cluster.Clone()
-	for _, p := range s.State.Pods { // in their order
-		if node := s.promised[p]; node != "" && p.NodeName == "" {
-			if err := c.Nominate(p, node); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return c, nil
-}
-
-// Imagine returns the cluster as it is without the pods on nodes that are not
-// kept, and without nominations unless they are.
-func (s *Situation) Imagine(keep func(*preemption.Pod) bool, nominations bool) (*preemption.Cluster, error) {
-	state := preemption.ClusterState{
-		Release: s.State.Release, Nodes: s.Cluster.Nodes(), DisruptionBudgets: s.Cluster.DisruptionBudgets(),
-		PodGroups: s.State.PodGroups, CompositePodGroups: s.State.CompositePodGroups,
-	}
-	for _, n := range state.Nodes {
-		for _, p := range s.Cluster.PodsOn(n) {
-			if keep(p) {
-				state.Pods = append(state.Pods, p)
-			}
-		}
-	}
-	if nominations {
-		for _, n := range state.Nodes {
-			for _, p := range s.Cluster.NominatedTo(n.Name) {
-				nominated := *p
-				nominated.NominatedNode = n.Name
-				state.Pods = append(state.Pods, &nominated)
-			}
-		}
-	}
-	return preemption.NewCluster(state)
+	return s.convert(admitted)
 }
 
 // Now is when ages are counted from: for a live cluster the time, for a dump the

@@ -16,7 +16,7 @@ import (
 func (p *Printer) History(h *explanation.History) error {
 	w := p.writer()
 	if len(h.Preemptions) == 0 {
-		w.paragraph("", "Nothing tells of a preemption.", p.bold)
+		w.paragraph("", "No preemptions found.", bold)
 	} else {
 		t := newTable("WHEN", "VICTIM", "PRIORITY", "CLASS", "NODE", "BY", "PREEMPTOR", "ITS PRIORITY").shrinking(
 			shrinking{"CLASS", 8}, shrinking{"BY", 7}, shrinking{"NODE", 10}, shrinking{"PREEMPTOR", 16}, shrinking{"ITS PRIORITY", 4}, shrinking{"VICTIM", 16})
@@ -26,8 +26,15 @@ func (p *Printer) History(h *explanation.History) error {
 			if x.Preemptor != nil {
 				preemptor, priority = past(x.Preemptor), priorityOf(x.Preemptor)
 			}
-			t.add(p.when(x.Time), x.Victim.Namespace+"/"+x.Victim.Name, priorityOf(&x.Victim), cmp.Or(x.Victim.PriorityClass, "<none>"),
-				cmp.Or(x.Node, "<several>"), x.By, preemptor, priority)
+			class, node := "<none>", "<unknown>"
+			if x.Victim.Gone {
+				class = "<unknown>"
+			}
+			if x.Preemptor != nil && x.Preemptor.Kind != "Pod" {
+				node = "<several>"
+			}
+			t.add(p.when(x.Time), x.Victim.Namespace+"/"+x.Victim.Name, priorityOf(&x.Victim), cmp.Or(x.Victim.PriorityClass, class),
+				cmp.Or(x.Node, node), x.By, preemptor, priority)
 		}
 		w.table(t)
 		w.section("By workload")
@@ -90,22 +97,22 @@ func (p *Printer) Audit(a *explanation.Audit) error {
 				if severity == explanation.SeverityWarning {
 					color = red
 				}
-				w.printf("%s\n", p.paint(color, strings.ToUpper(severity)+" "+f.ID))
-				w.paragraph("  why: ", f.Why, nil)
-				w.paragraph("  fix: ", f.Fix, nil)
+				w.paragraph("", strings.ToUpper(severity)+" "+f.ID, color)
+				w.paragraph("  why: ", f.Why, plain)
+				w.paragraph("  fix: ", f.Fix, plain)
 			}
 			count[severity]++
 			last = f.ID
-			w.paragraph("  - ", f.Problem, nil)
+			w.paragraph("  - ", f.Problem, plain)
 			if p.Wide {
-				w.paragraph("      ", strings.Join(f.Objects, ", "), nil)
+				w.paragraph("      ", strings.Join(f.Objects, ", "), plain)
 			}
 		}
 	}
 	if len(count) > 0 {
 		w.printf("\n")
 	}
-	w.paragraph("", Findings(count[explanation.SeverityWarning], count[explanation.SeverityInfo]), p.bold)
+	w.paragraph("", Findings(count[explanation.SeverityWarning], count[explanation.SeverityInfo]), bold)
 	p.warnings(w, a.Warnings)
 	return w.err
 }
@@ -115,35 +122,35 @@ func Findings(warnings, infos int) string {
 	if warnings+infos == 0 {
 		return "Nothing was found."
 	}
-	return fmt.Sprintf("%s to mend, %d to know.", plural(warnings, "finding"), infos)
+	return fmt.Sprintf("%s to fix, %d for information.", plural(warnings, "finding"), infos)
 }
 
 // Risk prints by whom a pod could be evicted.
 func (p *Printer) Risk(e *explanation.EvictionRisk) error {
 	w := p.writer()
-	w.paragraph("", fmt.Sprintf("Pod %s/%s on node %s: priority %d, %s", e.Pod.Namespace, e.Pod.Name, e.Node, e.Pod.Priority, amounts(e.Pod.Requests)), nil)
-	w.paragraph("", riskVerdict(e), p.bold)
+	w.paragraph("", fmt.Sprintf("Pod %s/%s on node %s: priority %d, %s", e.Pod.Namespace, e.Pod.Name, e.Node, e.Pod.Priority, amounts(e.Pod.Requests)), plain)
+	w.paragraph("", riskVerdict(e), bold)
 	if len(e.Preemptors) > 0 {
 		w.section("Pending pods that could evict it")
 		t := newTable("NAMESPACE", "NAME", "PRIORITY", "NOW").shrinking(shrinking{"NOW", 12}, shrinking{"NAMESPACE", 9}, shrinking{"NAME", 16})
 		for _, x := range e.Preemptors {
 			now := "would evict it"
 			if !x.Would {
-				now = "would clear node " + x.Instead + " instead"
+				now = "would preempt on node " + x.Instead + " instead"
 			}
 			t.add(x.Namespace, x.Name, x.Priority, now)
 		}
 		w.table(t)
 	}
 	w.section("Its rank on the node")
-	w.paragraph("  ", fmt.Sprintf("number %d of %d to go, as far as budgets do not matter", e.Rank, e.RankOf), nil)
+	w.paragraph("  ", fmt.Sprintf("number %d of %d in eviction order, PDBs aside", e.Rank, e.RankOf), plain)
 	if e.LowestPriority != nil && len(e.Spared) > 0 {
 		spared := strings.TrimPrefix(amounts(e.Spared), "requests ")
-		w.paragraph("  ", fmt.Sprintf("a preemptor of priority %d that requests no more than this on the node spares it: %s", *e.LowestPriority, spared), nil)
+		w.paragraph("  ", fmt.Sprintf("a preemptor of priority %d that requests no more than this on the node spares it: %s", *e.LowestPriority, spared), plain)
 	}
 	w.section("What protects it, and what does not")
 	for _, line := range e.Protection {
-		w.paragraph("  - ", line, nil)
+		w.paragraph("  - ", line, plain)
 	}
 	p.warnings(w, e.Warnings)
 	return w.err
@@ -151,6 +158,9 @@ func (p *Printer) Risk(e *explanation.EvictionRisk) error {
 
 func riskVerdict(e *explanation.EvictionRisk) string {
 	for _, x := range e.Preemptors {
+		if x.Would && x.PodGroup != "" {
+			return fmt.Sprintf("It would be evicted now, for the gang %s/%s.", x.Namespace, x.PodGroup)
+		}
 		if x.Would {
 			return fmt.Sprintf("It would be evicted now, for pod %s/%s.", x.Namespace, x.Name)
 		}
@@ -167,8 +177,8 @@ func riskVerdict(e *explanation.EvictionRisk) string {
 // Capacity prints how many more pods find room.
 func (p *Printer) Capacity(c *explanation.Capacity) error {
 	w := p.writer()
-	w.paragraph("", fmt.Sprintf("Pods like %s/%s: priority %d, %s", c.Pod.Namespace, c.Pod.Name, c.Pod.Priority, amounts(c.Pod.Requests)), nil)
-	w.paragraph("", capacityVerdict(c), p.bold)
+	w.paragraph("", fmt.Sprintf("Pods like %s/%s: priority %d, %s", c.Pod.Namespace, c.Pod.Name, c.Pod.Priority, amounts(c.Pod.Requests)), plain)
+	w.paragraph("", capacityVerdict(c), bold)
 	if len(c.Nodes) > 0 {
 		w.section("By node")
 		t := newTable("NODE", "FREE", "WITH PREEMPTION", "VICTIMS").shrinking(shrinking{"WITH PREEMPTION", 6}, shrinking{"NODE", 16})
@@ -185,7 +195,7 @@ func (p *Printer) Capacity(c *explanation.Capacity) error {
 		w.table(t)
 	}
 	if len(c.Victims) > 0 {
-		w.section("At whose cost")
+		w.section("Victims by workload")
 		t := newTable("NAMESPACE", "WORKLOAD", "PRIORITY", "VICTIMS").shrinking(shrinking{"NAMESPACE", 9}, shrinking{"WORKLOAD", 16})
 		for _, x := range costs(c.Victims) {
 			t.add(x.namespace, x.workload, x.priority, x.count)
@@ -207,7 +217,7 @@ func capacityVerdict(c *explanation.Capacity) string {
 	switch {
 	case c.WithPreemption > 0:
 		return fmt.Sprintf("Room for %d as it is, and for %s%d more with preemption: %s, %s.", c.Free, least, c.WithPreemption,
-			plural(len(c.Victims), "victim"), plural(c.PDBViolations, "budget violation"))
+			plural(len(c.Victims), "victim"), plural(c.PDBViolations, "PDB violation"))
 	case c.Bounded:
 		return fmt.Sprintf("Room for at least %d as it is.", c.Free)
 	}

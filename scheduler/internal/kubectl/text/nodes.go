@@ -90,9 +90,9 @@ func whyNot(n *preemption.NodeReport, detail string) string {
 func (p *Printer) node(w *writer, n *preemption.NodeReport, details map[string]string) {
 	switch reason := whyNot(n, details[n.Node.Name]); {
 	case n.Candidate != nil:
-		w.printf("  %s: %s; can be cleared\n", n.Node.Name, n.Filter.Message())
+		w.printf("  %s: %s; a candidate\n", n.Node.Name, n.Filter.Message())
 	case reason == "":
-		w.printf("  %s: takes the pod as it is\n", n.Node.Name)
+		w.printf("  %s: feasible\n", n.Node.Name)
 	default:
 		w.printf("  %s: %s\n", n.Node.Name, reason)
 	}

@@ -48,7 +48,15 @@ func (p *Printer) Queue(list *explanation.List) error {
 		w.table(t)
 		w.printf("\n")
 	}
-	w.paragraph("", Sum(list), p.bold)
+	w.paragraph("", Sum(list), bold)
+	if n := len(list.OtherVictims); n > 0 {
+		var names []string
+		for _, v := range list.OtherVictims {
+			names = append(names, v.Namespace+"/"+v.Name)
+		}
+		w.paragraph("", "Evicted for other pods, such as the victims' replacements: "+listing(names, p.limit(n, 5))+".", plain)
+	}
+	p.problems(w, list.Consequences, func(x explanation.WorkloadOutcome) bool { return x.Failed || x.NotCreated > 0 })
 	if len(list.LeftOut) > 0 {
 		w.section("Not tried")
 		t := newTable("NAMESPACE", "NAME", "REASON").shrinking(shrinking{"REASON", 30}, shrinking{"NAMESPACE", 9}, shrinking{"NAME", 16})

@@ -17,7 +17,7 @@ import (
 )
 
 func (p *Printer) victims(list []explanation.Victim, node string) *table {
-	columns := []string{"NAMESPACE", "NAME", "OWNER", "PRIORITY", "AGE", "REQUESTS", "GRACE", "BUDGETS"}
+	columns := []string{"NAMESPACE", "NAME", "OWNER", "PRIORITY", "AGE", "REQUESTS", "GRACE", "PDBS"}
 	elsewhere := slices.ContainsFunc(list, func(v explanation.Victim) bool { return v.Node != node })
 	grouped := slices.ContainsFunc(list, func(v explanation.Victim) bool { return v.Group != "" })
 	if grouped {
@@ -26,7 +26,7 @@ func (p *Printer) victims(list []explanation.Victim, node string) *table {
 	if elsewhere {
 		columns = append(columns, "NODE")
 	}
-	t := newTable(columns...).shrinking(shrinking{"BUDGETS", 10}, shrinking{"REQUESTS", 10}, shrinking{"OWNER", 12},
+	t := newTable(columns...).shrinking(shrinking{"PDBS", 10}, shrinking{"REQUESTS", 10}, shrinking{"OWNER", 12},
 		shrinking{"GROUP", 10}, shrinking{"NAMESPACE", 9}, shrinking{"NODE", 10}, shrinking{"GRACE", 5}, shrinking{"NAME", 16})
 	for _, v := range list {
 		owner := "<none>"

@@ -29,7 +29,7 @@ type Printer struct {
 }
 
 func (p *Printer) writer() *writer {
-	w := &writer{Writer: p.Out, width: p.Width}
+	w := &writer{Writer: p.Out, width: p.Width, color: p.Color}
 	if p.Wide {
 		w.width = 0
 	}
@@ -58,12 +58,12 @@ func (p *Printer) Report(r *explain.Report) error {
 	p.minPriority(w, r)
 	p.warnings(w, r.Warnings)
 	if c := r.Examination.Contrast; c != nil {
-		w.section("Beside kube-scheduler")
-		w.paragraph("  ", c.String(), nil)
+		w.section("Compared with kube-scheduler")
+		w.paragraph("  ", c.String(), plain)
 	}
 	if r.Message != "" {
 		w.section("The scheduler's event")
-		w.paragraph("  ", r.Message, nil)
+		w.paragraph("  ", r.Message, plain)
 	}
 	return w.err
 }
@@ -71,8 +71,8 @@ func (p *Printer) Report(r *explain.Report) error {
 // Group prints the decision on a gang.
 func (p *Printer) Group(e *explanation.GroupExplanation) error {
 	w := p.writer()
-	w.paragraph("", fmt.Sprintf("Pod group %s/%s: priority %d, starts with %s", e.Namespace, e.Name, e.Priority, plural(e.MinCount, "pod")), nil)
-	w.paragraph("", GroupVerdict(&e.GroupDecision), p.bold)
+	w.paragraph("", fmt.Sprintf("Pod group %s/%s: priority %d, starts with %s", e.Namespace, e.Name, e.Priority, plural(e.MinCount, "pod")), plain)
+	w.paragraph("", GroupVerdict(&e.GroupDecision), bold)
 	p.assignments(w, &e.GroupDecision)
 	if len(e.WaitsFor) > 0 {
 		p.waiting(w, e.WaitsFor)
@@ -84,24 +84,17 @@ func (p *Printer) Group(e *explanation.GroupExplanation) error {
 	p.warnings(w, e.Warnings)
 	if e.Message != "" {
 		w.section("The scheduler's event")
-		w.paragraph("  ", e.Message, nil)
+		w.paragraph("  ", e.Message, plain)
 	}
-	return w.err
-}
-
-// Warnings prints warnings that belong to no single report.
-func (p *Printer) Warnings(list []string) error {
-	w := p.writer()
-	p.warnings(w, list)
 	return w.err
 }
 
 func (p *Printer) headline(w *writer, r *explain.Report) {
-	w.paragraph("", Subject(r), nil)
+	w.paragraph("", Subject(r), plain)
 	if c := r.WhatIf; c != nil {
-		w.paragraph("", fmt.Sprintf("What if %s? Without the %s: %s.", c.Change, noun(len(c.Changes), "change"), inShort(c.Without)), nil)
+		w.paragraph("", fmt.Sprintf("What if %s? Without the %s: %s.", c.Change, noun(len(c.Changes), "change"), inShort(c.Without)), plain)
 	}
-	w.paragraph("", Verdict(r), p.bold)
+	w.paragraph("", Verdict(r), bold)
 }
 
 // Subject names the pod with what it asks for.
@@ -113,7 +106,7 @@ func Subject(r *explain.Report) string {
 // Verdict is the decision in one sentence.
 func Verdict(r *explain.Report) string {
 	if r.PodGroup != nil {
-		return fmt.Sprintf("It is of the gang %s. %s", r.PodGroup.Name, GroupVerdict(r.PodGroup))
+		return fmt.Sprintf("It belongs to the gang %s. %s", r.PodGroup.Name, GroupVerdict(r.PodGroup))
 	}
 	switch r.State {
 	case explanation.StateNotTried:
@@ -121,12 +114,15 @@ func Verdict(r *explain.Report) string {
 	case explanation.StateFits:
 		return fmt.Sprintf("It fits as it is: %s.", listing(r.FitNodes, 3))
 	case explanation.StateFitsOnceGone:
+		if len(r.WaitsFor) == 0 {
+			return fmt.Sprintf("It fits on node %s once other pods have been placed or have terminated.", r.Explanation.Node)
+		}
 		return fmt.Sprintf("It fits on node %s once what is terminating there is gone: %s%s.", r.Explanation.Node, leaving(r.WaitsFor), lastGrace(r.WaitsFor))
 	case explanation.StateUnderWay:
 		return fmt.Sprintf("Preemption is under way on node %s: it waits for %s%s.", r.Explanation.Node, leaving(r.WaitsFor), lastGrace(r.WaitsFor))
 	case explanation.StatePreempts:
 		return fmt.Sprintf("It fits nowhere as it is; preemption clears node %s: %s, %s.",
-			r.Explanation.Node, plural(len(r.Victims), "victim"), plural(r.PDBViolations, "budget violation"))
+			r.Explanation.Node, plural(len(r.Victims), "victim"), plural(r.PDBViolations, "PDB violation"))
 	}
 	if r.Outcome == explanation.Ineligible {
 		return "It fits nowhere, and may not preempt: " + r.Reason
@@ -153,7 +149,7 @@ func GroupVerdict(d *explanation.GroupDecision) string {
 		return fmt.Sprintf("Preemption is under way: it waits for %s%s.", leaving(d.WaitsFor), lastGrace(d.WaitsFor))
 	case explanation.StatePreempts:
 		return fmt.Sprintf("It does not fit as it is; preemption makes room for %d of %s: %s, %s.",
-			placed, plural(len(d.Assignments), "pod"), plural(len(d.Victims), "victim"), plural(d.PDBViolations, "budget violation"))
+			placed, plural(len(d.Assignments), "pod"), plural(len(d.Victims), "victim"), plural(d.PDBViolations, "PDB violation"))
 	}
 	if d.Outcome == explanation.Ineligible {
 		return "It does not fit, and may not preempt: " + d.Reason
@@ -209,18 +205,18 @@ func inShort(d explanation.Decision) string {
 	for _, v := range d.Victims {
 		names = append(names, v.Namespace+"/"+v.Name)
 	}
-	return fmt.Sprintf("node %s is cleared of %s, %s", d.Node, listing(names, 3), plural(d.PDBViolations, "budget violation"))
+	return fmt.Sprintf("preemption on node %s evicts %s, %s", d.Node, listing(names, 3), plural(d.PDBViolations, "PDB violation"))
 }
 
 func choice(r *explain.Report) string {
 	n := len(r.Candidates)
 	switch {
 	case n == 1:
-		return "One node can be cleared"
+		return "One candidate node"
 	case r.DecidedBy == "":
-		return fmt.Sprintf("%d nodes can be cleared; no criterion tells the best of them apart, so %s is taken as the first", n, r.Explanation.Node)
+		return fmt.Sprintf("%d candidate nodes; no criterion tells the best of them apart, so %s is taken as the first", n, r.Examination.Node.Name)
 	}
-	return fmt.Sprintf("%d nodes can be cleared; %s is chosen for the %s", n, r.Explanation.Node, r.DecidedBy)
+	return fmt.Sprintf("%d candidate nodes; %s is chosen for the %s", n, r.Examination.Node.Name, r.DecidedBy)
 }
 
 func (p *Printer) minPriority(w *writer, r *explain.Report) {
@@ -231,16 +227,16 @@ func (p *Printer) minPriority(w *writer, r *explain.Report) {
 	w.section("Lowest priority that gets it a node")
 	switch {
 	case !m.Found && m.Reason != "":
-		w.paragraph("  ", "none: "+m.Reason, nil)
+		w.paragraph("  ", "none: "+m.Reason, plain)
 	case !m.Found:
 		w.printf("  none: at no priority does it get a node\n")
 	case m.Priority == math.MinInt32:
-		w.paragraph("  ", "any: "+inShort(*m.Decision), nil)
+		w.paragraph("  ", "any: "+inShort(*m.Decision), plain)
 	default:
-		w.paragraph("  ", fmt.Sprintf("%d: %s", m.Priority, inShort(*m.Decision)), nil)
+		w.paragraph("  ", fmt.Sprintf("%d: %s", m.Priority, inShort(*m.Decision)), plain)
 	}
 	if m.Found && m.Priority > highestUserPriority {
-		w.paragraph("  ", fmt.Sprintf("(above %d, the highest of user-defined classes)", highestUserPriority), nil)
+		w.paragraph("  ", fmt.Sprintf("(above %d, the highest of user-defined classes)", highestUserPriority), plain)
 	}
 }
 
@@ -251,27 +247,10 @@ func (p *Printer) warnings(w *writer, list []string) {
 	if len(list) == 0 {
 		return
 	}
-	w.section("Mind")
+	w.section("Warnings")
 	for _, line := range list {
-		w.paragraph("  - ", line, p.yellow)
+		w.paragraph("  - ", line, yellow)
 	}
-}
-
-const (
-	bold   = "\x1b[1m"
-	yellow = "\x1b[33m"
-	red    = "\x1b[31m"
-	reset  = "\x1b[0m"
-)
-
-func (p *Printer) bold(s string) string   { return p.paint(bold, s) }
-func (p *Printer) yellow(s string) string { return p.paint(yellow, s) }
-
-func (p *Printer) paint(color, s string) string {
-	if !p.Color {
-		return s
-	}
-	return color + s + reset
 }
 
 // amounts lists requests: cpu and memory, then the others by name.

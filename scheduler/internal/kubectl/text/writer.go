@@ -8,16 +8,41 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/printers"
+
+	"example.com/preemption/scheduler/internal/kubectl/terminal"
 )
 
 // writer remembers the first error, so that printing needs to check only once.
 type writer struct {
 	io.Writer
 	width int // of the terminal, 0 for as wide as it takes
+	color bool
 	err   error
 }
 
+// A style is the control sequence that starts it.
+type style string
+
+const (
+	plain  style = ""
+	bold   style = "\x1b[1m"
+	yellow style = "\x1b[33m"
+	red    style = "\x1b[31m"
+	reset  style = "\x1b[0m"
+)
+
+func (w *writer) set(s style) {
+	if w.color && w.err == nil {
+		_, w.err = io.WriteString(terminal.Raw(w.Writer), string(s))
+	}
+}
+
 func (w *writer) printf(format string, args ...any) {
+	for i, arg := range args {
+		if text, ok := arg.(string); ok {
+			args[i] = terminal.Line(text)
+		}
+	}
 	if w.err == nil {
 		_, w.err = fmt.Fprintf(w.Writer, format, args...)
 	}
@@ -25,12 +50,14 @@ func (w *writer) printf(format string, args ...any) {
 
 // paragraph prints a text, in lines that fit, each after the first indented by as
 // much as its beginning.
-func (w *writer) paragraph(indent, text string, paint func(string) string) {
-	if paint == nil {
-		paint = func(s string) string { return s }
-	}
-	for _, line := range wrapped(text, w.width-len(indent)) {
-		w.printf("%s\n", paint(indent+line))
+func (w *writer) paragraph(indent, text string, s style) {
+	for _, line := range wrapped(terminal.Line(text), w.width-len(indent)) {
+		w.set(s)
+		w.printf("%s", indent+line)
+		if s != plain {
+			w.set(reset)
+		}
+		w.printf("\n")
 		indent = strings.Repeat(" ", len(indent))
 	}
 }
@@ -57,16 +84,14 @@ func wrapped(text string, width int) []string {
 	return append(lines, line)
 }
 
-// Fit writes a text of others in lines that fit: those that do not go on in the next,
+// fit writes a text of others in lines that fit: those that do not go on in the next,
 // indented. Words that are longer than a line are broken.
-func (p *Printer) Fit(text string) error {
-	w := p.writer()
+func (w *writer) fit(text string) {
 	for line := range strings.Lines(text) {
 		for _, part := range folded(strings.TrimSuffix(line, "\n"), w.width) {
 			w.printf("%s\n", part)
 		}
 	}
-	return w.err
 }
 
 // folded breaks a line where there is a space, and goes on four columns further in
@@ -94,7 +119,7 @@ func folded(line string, width int) []string {
 
 func (w *writer) section(title string) {
 	w.printf("\n")
-	w.paragraph("", title+":", nil)
+	w.paragraph("", title+":", plain)
 }
 
 func (w *writer) table(t *table) { w.print(t, false) }
@@ -141,7 +166,7 @@ func (t *table) shrinking(order ...shrinking) *table {
 func (t *table) add(cells ...any) {
 	row := make([]string, len(cells))
 	for i, c := range cells {
-		row[i] = fmt.Sprint(c)
+		row[i] = terminal.Line(fmt.Sprint(c))
 	}
 	t.rows = append(t.rows, row)
 }

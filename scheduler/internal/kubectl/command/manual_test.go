@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// The run that the README shows is a real one.
-func TestREADME(t *testing.T) {
-	readme, err := os.ReadFile("../../../README.md")
+// The run that the manual shows is a real one.
+func TestManualExample(t *testing.T) {
+	readme, err := os.ReadFile(docsFile)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -17,6 +17,6 @@ func TestREADME(t *testing.T) {
 		t.Fatal(stderr)
 	}
 	if !strings.Contains(string(readme), "$ kubectl preemption explain --example\n"+stdout+"```\n") {
-		t.Errorf("README.md does not show:\n%s", stdout)
+		t.Errorf("docs/kubectl.md does not show:\n%s", stdout)
 	}
 }

@@ -1,0 +1,115 @@
+package admission
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	podutil "k8s.io/kubernetes/pkg/api/pod"
+	"k8s.io/kubernetes/pkg/apis/core"
+	defaults "k8s.io/kubernetes/pkg/apis/core/v1"
+	"k8s.io/utils/ptr"
+)
+
+// podResources defaults pod-level requests, which releases before 1.34 drop.
+func (a *admission) podResources() error {
+	if a.pod.Spec.Resources == nil {
+		return nil
+	}
+	if a.release.String() < "1.34" {
+		a.pod.Spec.Resources = nil
+		a.note("pod-level resources are ignored, as Kubernetes %v does by default", a.release)
+		return nil
+	}
+	var internal core.Pod
+	if err := defaults.Convert_v1_Pod_To_core_Pod(a.pod, &internal, nil); err != nil {
+		return err
+	}
+	podutil.DefaultPodLevelResources(&internal)
+	return defaults.Convert_core_ResourceRequirements_To_v1_ResourceRequirements(internal.Spec.Resources, a.pod.Spec.Resources, nil)
+}
+
+// labelKeys merges matchLabelKeys and mismatchLabelKeys into their selectors.
+func (a *admission) labelKeys() error {
+	merge := func(s *metav1.LabelSelector, keys []string, op metav1.LabelSelectorOperator) {
+		for _, key := range keys {
+			if value, ok := a.pod.Labels[key]; ok && s != nil {
+				s.MatchExpressions = append(s.MatchExpressions, metav1.LabelSelectorRequirement{Key: key, Operator: op, Values: []string{value}})
+			}
+		}
+	}
+	affinity := ptr.Deref(a.pod.Spec.Affinity, v1.Affinity{})
+	near, apart := ptr.Deref(affinity.PodAffinity, v1.PodAffinity{}), ptr.Deref(affinity.PodAntiAffinity, v1.PodAntiAffinity{})
+	terms := slices.Concat(near.RequiredDuringSchedulingIgnoredDuringExecution, apart.RequiredDuringSchedulingIgnoredDuringExecution)
+	for _, w := range slices.Concat(near.PreferredDuringSchedulingIgnoredDuringExecution, apart.PreferredDuringSchedulingIgnoredDuringExecution) {
+		terms = append(terms, w.PodAffinityTerm)
+	}
+	for _, t := range terms {
+		merge(t.LabelSelector, t.MatchLabelKeys, metav1.LabelSelectorOpIn)
+		merge(t.LabelSelector, t.MismatchLabelKeys, metav1.LabelSelectorOpNotIn)
+	}
+	if a.release.String() >= "1.34" {
+		for _, c := range a.pod.Spec.TopologySpreadConstraints {
+			merge(c.LabelSelector, c.MatchLabelKeys, metav1.LabelSelectorOpIn)
+		}
+	}
+	return nil
+}
+
+// validate refuses the mistakes in resources that would otherwise change an answer silently.
+func (a *admission) validate() error {
+	return a.eachContainer(func(c *v1.Container, at *field.Path) error {
+		for _, name := range slices.Sorted(maps.Keys(c.Resources.Requests)) {
+			path, request := at.Child("resources", "requests").Key(string(name)), c.Resources.Requests[name]
+			standard := name == v1.ResourceCPU || name == v1.ResourceMemory || name == v1.ResourceEphemeralStorage
+			if !standard && !strings.HasPrefix(string(name), v1.ResourceHugePagesPrefix) && !strings.Contains(string(name), "/") {
+				return field.Invalid(path, string(name), "want cpu, memory, ephemeral-storage, hugepages-SIZE or a name such as example.com/gpu")
+			}
+			if limit, limited := c.Resources.Limits[name]; limited && request.Cmp(limit) > 0 {
+				return invalid(path, request, "must not exceed the limit of %s", &limit)
+			}
+		}
+		return nil
+	})
+}
+
+// needs lists the resources that decide what admission makes of the pod.
+func needs(p *v1.Pod) []string {
+	list := []string{"priorityclasses"}
+	if p.Spec.RuntimeClassName != nil {
+		list = append(list, "runtimeclasses")
+	}
+	if slices.ContainsFunc(p.Spec.Containers, incomplete) || slices.ContainsFunc(p.Spec.InitContainers, incomplete) {
+		list = append(list, "limitranges")
+	}
+	return list
+}
+
+// defaultClass names the default PriorityClass, which the scopes of quotas match on.
+func (a *admission) defaultClass() error {
+	classes := slices.DeleteFunc(slices.Clone(a.contents.Cluster.PriorityClasses), func(c *schedulingv1.PriorityClass) bool { return !c.GlobalDefault })
+	if a.pod.Spec.PriorityClassName == "" && len(classes) > 0 {
+		a.pod.Spec.PriorityClassName = slices.MinFunc(classes, func(x, y *schedulingv1.PriorityClass) int { return cmp.Compare(x.Value, y.Value) }).Name
+	}
+	return nil
+}
+
+// Claim returns a new claim with the default StorageClass, the newest of several.
+func Claim(claim *v1.PersistentVolumeClaim, classes []*storagev1.StorageClass) *v1.PersistentVolumeClaim {
+	claim = claim.DeepCopy()
+	classes = slices.DeleteFunc(slices.Clone(classes), func(c *storagev1.StorageClass) bool {
+		return cmp.Or(c.Annotations["storageclass.kubernetes.io/is-default-class"], c.Annotations["storageclass.beta.kubernetes.io/is-default-class"]) != "true"
+	})
+	if claim.Spec.StorageClassName == nil && len(classes) > 0 {
+		claim.Spec.StorageClassName = &slices.MaxFunc(classes, func(x, y *storagev1.StorageClass) int {
+			return x.CreationTimestamp.Compare(y.CreationTimestamp.Time)
+		}).Name
+	}
+	return claim
+}

@@ -1,0 +1,67 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+)
+
+// manifestFlags are about pods that do not exist yet.
+type manifestFlags struct {
+	podFile    string
+	replicas   int
+	validation string
+}
+
+// validations are kubectl's values of --validate, but for warn.
+var validations = map[string]bool{"true": true, "strict": true, "false": false, "ignore": false}
+
+func (o *source) addManifestFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&o.podFile, "pod-file", "", "A manifest with pods or workloads, as for kubectl apply: a file, directory or URL, or - for standard input.")
+	f.StringVar(&o.validation, "validate", "true", "Whether unknown and repeated fields in --pod-file are errors: true or false.")
+	f.Lookup("validate").NoOptDefVal = "true"
+}
+
+func (o *source) addReplicasFlag(cmd *cobra.Command) {
+	cmd.Flags().IntVar(&o.replicas, "replicas", 0, "Ask about this many more pods of the manifest's template, instead of applying it.")
+}
+
+func (o *source) validateManifestFlags() error {
+	switch _, known := validations[o.validation]; {
+	case o.podFile == "-" && slices.Contains(o.files, "-"):
+		return errors.New("-f and --pod-file cannot both be standard input")
+	case o.replicas < 0 || o.replicas > dump.MaxReplicas:
+		return fmt.Errorf("--replicas: want a number above zero, up to the limit of %d", dump.MaxReplicas)
+	case o.replicas > 0 && o.podFile == "":
+		return errors.New("--replicas goes with --pod-file; for more pods like one that is pending there is explain POD --what-if replicas=N")
+	case o.podFile != "" && !known:
+		return fmt.Errorf("--validate: %q: want true or false", o.validation)
+	}
+	return nil
+}
+
+// manifest returns nil without --pod-file.
+func (o *source) manifest() (*dump.Manifest, error) {
+	if o.podFile == "" {
+		return nil, nil
+	}
+	options := dump.ManifestOptions{Namespace: o.defaultNamespace(), Validate: validations[o.validation], Recursive: o.recursive, Stdin: o.In}
+	if o.example {
+		options.Namespace = o.namespace()
+	}
+	m, err := dump.ReadManifest(o.podFile, options)
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range m.Workloads {
+		if ns := o.namespace(); ns != "" && w.Namespace != ns {
+			return nil, fmt.Errorf("the namespace of the manifest is %q, that of -n %q: give -n %s, or no -n", w.Namespace, ns, w.Namespace)
+		}
+	}
+	return m, nil
+}

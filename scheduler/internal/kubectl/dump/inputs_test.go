@@ -1,0 +1,195 @@
+package dump
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/yaml"
+)
+
+func jsonPod(name, meta string) string {
+	return `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"` + name + `"` + meta + "}}\n"
+}
+
+func yamlList(name string) string {
+	return "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: Pod\n  metadata:\n    annotations:\n      cron: 'at: * &x'\n    name: " + name +
+		"\nkind: List\nmetadata:\n  resourceVersion: \"\"\n"
+}
+
+func utf16(text string, order unicode.Endianness, mark unicode.BOMPolicy) string {
+	encoded, _ := unicode.UTF16(order, mark).NewEncoder().String(text) // valid UTF-8 always encodes
+	return encoded
+}
+
+func zipped(text string) string {
+	var b strings.Builder
+	z := gzip.NewWriter(&b)
+	_, _ = io.WriteString(z, text) // a Builder does not fail
+	_ = z.Close()
+	return b.String()
+}
+
+func podNames(c *Contents) string {
+	var names []string
+	for _, p := range c.Cluster.Pods {
+		names = append(names, p.Name+p.Labels["version"])
+	}
+	return strings.Join(names, " ")
+}
+
+func TestFormsOfDumps(t *testing.T) {
+	const logs = "==== START logs for container c of pod x/y ====\n---\n{\"kind\": 1\n\x00no line end==== END logs for container c of pod x/y ====\n"
+	const noise = "Warning: v1 Endpoints is deprecated\nE0101 10:00:00.1 1 memcache.go:287] no metrics\n"
+	for language, ab := range map[string][2]string{"JSON": {jsonPod("a", ""), jsonPod("b", "")}, "YAML": {yamlList("a"), yamlList("b")}, "both": {yamlList("a"), jsonPod("b", "")}} {
+		a, b := ab[0], ab[1]
+		for form, input := range map[string]string{
+			"appended":            a + b,
+			"twice":               a + b + a,
+			"documents":           "---\n" + a + "...\n--- # next\n" + b,
+			"CRLF":                strings.ReplaceAll(a+b, "\n", "\r\n"),
+			"marks":               byteOrderMark + a + byteOrderMark + b,
+			"UTF-16":              utf16(a, unicode.LittleEndian, unicode.UseBOM) + utf16(b, unicode.LittleEndian, unicode.UseBOM),
+			"UTF-16BE, no mark":   utf16(a+b, unicode.BigEndian, unicode.IgnoreBOM),
+			"compressed UTF-16":   zipped(utf16(a+b, unicode.BigEndian, unicode.UseBOM)),
+			"container logs":      a + logs + b + logs,
+			"warnings":            noise + a + noise + b + "No resources found\n",
+			"a script's log line": "+ kubectl get pods\n[INFO] collecting\n2026-01-01 10:00:00 start\n" + a + b,
+		} {
+			var c Contents
+			if err := c.Read(strings.NewReader(input), "input"); err != nil || podNames(&c) != "a b" {
+				t.Errorf("%s, %s: pods %q, %v", language, form, podNames(&c), err)
+			}
+		}
+	}
+}
+
+func TestRefusedDumps(t *testing.T) {
+	var archive strings.Builder
+	if err := tar.NewWriter(&archive).WriteHeader(&tar.Header{Name: "pods.json"}); err != nil {
+		t.Fatal(err)
+	}
+	const pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n"
+	for _, tc := range [][2]string{
+		{pod + pod, `duplicate key "apiVersion"`},
+		{yamlList("a\n    name: b"), `duplicate key "name"`},
+		{yamlList("a") + "items: []\n", `duplicate key "items"`},
+		{jsonPod("a", `,"name":"b"`), `duplicate field "metadata.name"`},
+		{`{"apiVersion":"v1","kind":"List","items":[],"items":[]}`, `duplicate key "items"`},
+		{`{"apiVersion":"v1","kind":"List","items":{}}`, "must be an array"},
+		{"{apiVersion: v1, kind: Pod}\n{apiVersion: v1, kind: Pod}\n", "text follows"},
+		{zipped(archive.String()), "tar archive"},
+		{zipped(yamlList("a"))[:60], "truncated"},
+		{"NAME   READY   STATUS\nweb    1/1     Running\n" + pod, "-o json"},
+		{yamlList("a") + utf16(yamlList("b"), unicode.LittleEndian, unicode.UseBOM), "one encoding"},
+		{utf16(jsonPod("a", ""), unicode.LittleEndian, unicode.UseBOM) + jsonPod("b", ""), "no Kubernetes object"},
+		{"a: &a " + strings.Repeat("x", 1e5) + "\nb: [" + strings.Repeat("*a,", 1e3) + "]", "16 MiB"},
+		{jsonPod(strings.Repeat("x", maxObjectBytes), ""), "3 MiB"},
+		{strings.Repeat(zipped(strings.Repeat(" ", 1<<20)), 40), "250 times"},
+	} {
+		if err := new(Contents).Read(strings.NewReader(tc[0]), "input"); err == nil || !strings.Contains(err.Error(), tc[1]) {
+			t.Errorf("%.80q: error %.200v, want %q", tc[0], err, tc[1])
+		}
+	}
+	list := yamlList("a")
+	for n := 1; n < strings.Index(list, "List")+len("List"); n++ {
+		if err := new(Contents).Read(strings.NewReader(list[:n]), "input"); err == nil {
+			t.Errorf("no error for the truncated list %q", list[:n])
+		}
+	}
+}
+
+func TestFailedListInDump(t *testing.T) {
+	var c Contents
+	const line = `Error from server (Forbidden): poddisruptionbudgets.policy is forbidden: User "a" cannot list resource "poddisruptionbudgets" in API group "policy"`
+	if err := c.Read(strings.NewReader(yamlList("a")+line), "input"); err != nil || c.Require("poddisruptionbudgets") == nil || c.Require("pods") != nil {
+		t.Errorf("error %v, warnings %q", err, c.Warnings())
+	}
+}
+
+func TestBundle(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name, text string) {
+		file := filepath.Join(dir, "day1", name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("a.json", jsonPod("a", `,"uid":"u","resourceVersion":"10","labels":{"version":"-new"}`))
+	write("ns/a.json", jsonPod("a", `,"uid":"u","resourceVersion":"9"`))
+	write("ns/array.json", "["+jsonPod("b", "")+"]")
+	write("ns/errors.json", `["forbidden"]`)
+	write("ns/version.yaml", "version: 4\n")
+	latest := filepath.Join(dir, "latest")
+	if err := errors.Join(os.Symlink("day1", latest), os.Symlink("..", filepath.Join(dir, "day1/ns/loop"))); err != nil {
+		t.Fatal(err)
+	}
+	for recursive, want := range map[bool][2]string{true: {"a-new b", "no Kubernetes objects: 2"}, false: {"a-new", "without -R: 1"}} {
+		var c Contents
+		if err := c.Files([]string{latest}, recursive, nil); err != nil || podNames(&c) != want[0] || !strings.Contains(fmt.Sprint(c.Warnings()), want[1]) {
+			t.Errorf("recursive %v: pods %q, warnings %q, %v", recursive, podNames(&c), c.Warnings(), err)
+		}
+	}
+	write("ns/cut.json", jsonPod("c", "")[:40])
+	if err := new(Contents).Files([]string{latest}, true, nil); err == nil {
+		t.Error("a truncated file was taken for a foreign one")
+	}
+}
+
+// FuzzAgainstAPIMachinery: what both we and kubectl's decoder accept has the same objects.
+func FuzzAgainstAPIMachinery(f *testing.F) {
+	for _, seed := range []string{
+		yamlList("a") + "---\n" + yamlList("b"), jsonPod("a", "") + jsonPod("b", ""),
+		`{"items":[{"metadata":{"name":"a"}}],"kind":"PodList","apiVersion":"v1"}`,
+		"kind: PodList\napiVersion: v1\nitems:\n  - a: |+\n      - b\n\n# c\n  - &d {e: \"f\n  - g\"}\n  - *d\n",
+	} {
+		f.Add([]byte(seed))
+	}
+	f.Fuzz(func(t *testing.T, in []byte) {
+		var got, want []string
+		skipped := false
+		s := scanner{kept: fieldsKept, skip: func(place, string) { skipped = true }, emit: func(p piece) error {
+			var x map[string]any
+			if err := json.Unmarshal(p.json, &x); err != nil || p.kind == "" || p.version == "" {
+				return errNoObject
+			}
+			got = append(got, flattened(x, p.version, p.kind)...)
+			return nil
+		}}
+		if !utf8.Valid(in) || s.scan(bytes.NewReader(in)) != nil || skipped {
+			return
+		}
+		for document := range bytes.SplitSeq(in, []byte("\n---")) {
+			if _, err := yaml.YAMLToJSONStrict(document); err != nil && !utilyaml.IsJSONBuffer(in) || bytes.Contains(document, []byte("...")) {
+				return // kubectl loses appended lists, and what follows an end marker
+			}
+		}
+		for d := utilyaml.NewYAMLOrJSONDecoder(bytes.NewReader(in), 4096); ; {
+			var x map[string]any
+			if err := d.Decode(&x); errors.Is(err, io.EOF) {
+				break
+			} else if err != nil {
+				return
+			}
+			if x != nil {
+				want = append(want, flattened(x, "", "")...)
+			}
+		}
+		slices.Sort(got)
+		if slices.Sort(want); !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}

@@ -1,0 +1,133 @@
+package dump
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	resourcev1 "k8s.io/api/resource/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
+)
+
+// A Manifest is what would be given to kubectl apply.
+type Manifest struct {
+	// Workloads are its pods and the objects that create pods, in order.
+	Workloads []*Workload
+	// Claims are its PersistentVolumeClaims, which have yet to be bound.
+	Claims []*v1.PersistentVolumeClaim
+
+	others      Contents
+	unsupported tally
+	autoscalers tally
+}
+
+// ManifestOptions say how a manifest is read.
+type ManifestOptions struct {
+	Namespace string // of objects that name none
+	Validate  bool   // unknown and repeated fields are errors
+	Recursive bool
+	Stdin     io.Reader
+}
+
+// ReadManifest reads a file, directory or URL with at least one pod or workload.
+func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
+	m := &Manifest{others: Contents{Namespace: o.Namespace, validation: rejectNothing}}
+	if o.Validate {
+		m.others.validation = rejectUnknown
+	}
+	last := ""
+	l := loader{recursive: o.Recursive, stdin: o.Stdin, contents: &m.others}
+	l.scanner = scanner{repeatedKeys: !o.Validate, emit: func(p piece) error {
+		last = p.kind
+		return m.add(p)
+	}}
+	switch err := l.load(name); {
+	case err != nil:
+		return nil, err
+	case last == "":
+		return nil, fmt.Errorf("%s: want a pod or workload, found no objects", name)
+	case len(m.Workloads) == 0:
+		return nil, fmt.Errorf("%s: want a pod, or a workload with a template of pods; a %s is neither, or not supported", name, last)
+	}
+	m.Claims, m.others.Plugins.PersistentVolumeClaims = m.others.Plugins.PersistentVolumeClaims, nil
+	return m, nil
+}
+
+func (m *Manifest) add(p piece) error {
+	w, err := m.others.workload(p)
+	if err != nil {
+		return fmt.Errorf("%v: %s %w", p.at, p.kind, err)
+	}
+	if w != nil {
+		// As with kubectl apply, the last of one name wins.
+		m.Workloads = slices.DeleteFunc(m.Workloads, func(x *Workload) bool {
+			return !w.Generated && x.Name == w.Name && x.Kind == w.Kind && x.Namespace == w.Namespace
+		})
+		m.Workloads = append(m.Workloads, w)
+		return nil
+	}
+	gvk := schema.FromAPIVersionAndKind(p.version, p.kind)
+	switch hasPods := bytes.Contains(p.json, []byte(`"containers":[`)); {
+	case hasPods && scheme.Scheme.IsGroupRegistered(gvk.Group) && p.kind != "ControllerRevision":
+		return fmt.Errorf("%v: no kind %q in version %q: check apiVersion and kind", p.at, p.kind, p.version)
+	case p.kind == "HorizontalPodAutoscaler":
+		m.autoscalers.add(p.at.String())
+	case !scheme.Scheme.Recognizes(gvk) && byVersion(gvk) == nil && !strings.HasSuffix(gvk.Group, ".k8s.io"):
+		m.unsupported.add(p.kind)
+	}
+	return m.others.add(p)
+}
+
+// Warnings say what of the manifest was passed over.
+func (m *Manifest) Warnings() []string {
+	list := m.others.Warnings()
+	if m.unsupported.n > 0 {
+		list = append(list, "objects of unknown kinds in the manifest, whose pods (if any) are not modelled: "+m.unsupported.String())
+	}
+	if m.autoscalers.n > 0 {
+		list = append(list, "HorizontalPodAutoscalers in the manifest, which are not modelled: "+m.autoscalers.String())
+	}
+	return list
+}
+
+// Budgets returns the manifest's PDBs.
+func (m *Manifest) Budgets() []*policyv1.PodDisruptionBudget {
+	return m.others.Cluster.PodDisruptionBudgets
+}
+
+// ApplyTo adds the manifest's objects, other than workloads and claims, to a cluster's.
+func (m *Manifest) ApplyTo(c *Contents) error {
+	for _, class := range m.others.Cluster.PriorityClasses {
+		if old := Find(c.Cluster.PriorityClasses, "", class.Name); old != nil && old.Value != class.Value {
+			return fmt.Errorf("PriorityClass %s would be refused: its value is %d and cannot be changed to %d; give the new class another name", class.Name, old.Value, class.Value)
+		}
+	}
+	for i := range Kinds {
+		Kinds[i].store.apply(c, &m.others)
+	}
+	return nil
+}
+
+// applied returns what an existing object becomes when x is applied over it.
+func applied(old, x runtime.Object) runtime.Object {
+	switch old := old.(type) {
+	case *v1.Node, *v1.PersistentVolume, *resourcev1.ResourceClaim:
+		return old // what matters of these is set by the cluster
+	case *v1.Namespace:
+		for key, value := range x.(*v1.Namespace).Labels {
+			metav1.SetMetaDataLabel(&old.ObjectMeta, key, value)
+		}
+		for key, value := range x.(*v1.Namespace).Annotations {
+			metav1.SetMetaDataAnnotation(&old.ObjectMeta, key, value)
+		}
+		return old
+	}
+	return x
+}

@@ -1,0 +1,164 @@
+package dump
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	appsdefaults "k8s.io/kubernetes/pkg/apis/apps/v1"
+	batchdefaults "k8s.io/kubernetes/pkg/apis/batch/v1"
+	"k8s.io/utils/ptr"
+)
+
+// A Workload is a pod or an object that creates pods.
+type Workload struct {
+	APIVersion, Kind, Namespace, Name string
+	// Generated: the name comes from generateName, so the object is always new.
+	Generated bool
+	// Object is the defaulted object of a built-in kind, or the metadata of a custom one.
+	Object    metav1.Object
+	Templates []Template
+	// Scaled reports that the manifest states the number of replicas.
+	Scaled bool
+	// NameLabel is the label by which the pods of a custom workload name it, if any.
+	NameLabel string
+
+	json []byte
+}
+
+// A Template describes the identical pods of a workload.
+type Template struct {
+	Role     string // tells the templates of one workload apart
+	Pod      *v1.PodTemplateSpec
+	Replicas int
+}
+
+func (w *Workload) String() string { return w.Kind + " " + fullName(w.Namespace, w.Name) }
+
+var builtinWorkloads = map[string]func() metav1.Object{
+	"v1 Pod":                   func() metav1.Object { return &v1.Pod{} },
+	"v1 PodTemplate":           func() metav1.Object { return &v1.PodTemplate{} },
+	"v1 ReplicationController": func() metav1.Object { return &v1.ReplicationController{} },
+	"apps/v1 Deployment":       func() metav1.Object { return &appsv1.Deployment{} },
+	"apps/v1 ReplicaSet":       func() metav1.Object { return &appsv1.ReplicaSet{} },
+	"apps/v1 StatefulSet":      func() metav1.Object { return &appsv1.StatefulSet{} },
+	"apps/v1 DaemonSet":        func() metav1.Object { return &appsv1.DaemonSet{} },
+	"batch/v1 Job":             func() metav1.Object { return &batchv1.Job{} },
+	"batch/v1 CronJob":         func() metav1.Object { return &batchv1.CronJob{} },
+}
+
+// workload decodes a piece of a manifest. It returns nil for one that creates no pods.
+func (c *Contents) workload(p piece) (w *Workload, err error) {
+	if empty := builtinWorkloads[p.version+" "+p.kind]; empty != nil {
+		x := empty()
+		if err := c.decodeNamed(p.json, x, namespaced); err != nil {
+			return nil, err
+		}
+		w = WorkloadOf(p.version, p.kind, x)
+	} else if w, err = c.customWorkload(p); w == nil {
+		return nil, err
+	}
+	var stated struct{ Spec struct{ Replicas *int } }
+	w.json, w.Scaled = bytes.Clone(p.json), json.Unmarshal(p.json, &stated) == nil && stated.Spec.Replicas != nil
+	for _, t := range w.Templates {
+		switch {
+		case t.Pod == nil:
+			return nil, fmt.Errorf("%s: without a template", w.Name)
+		case t.Replicas < 0 || t.Replicas > MaxReplicas:
+			return nil, fmt.Errorf("%s: %d replicas: want 0 to the limit of %d", w.Name, t.Replicas, MaxReplicas)
+		case t.Pod.Spec.NodeName != "":
+			return nil, fmt.Errorf("%s/%s: spec.nodeName is set: the pod is not for a scheduler to place", w.Namespace, w.Name)
+		}
+	}
+	return w, nil
+}
+
+// WorkloadOf applies the API server's defaults to an object and describes it.
+func WorkloadOf(apiVersion, kind string, x metav1.Object) *Workload {
+	w := &Workload{APIVersion: apiVersion, Kind: kind, Namespace: x.GetNamespace(), Name: x.GetName(), Object: x}
+	if w.Name == "" {
+		w.Name, w.Generated = strings.TrimSuffix(x.GetGenerateName(), "-"), true
+	}
+	one := func(pod *v1.PodTemplateSpec, replicas int32) {
+		w.Templates = []Template{{Pod: pod, Replicas: int(replicas)}}
+	}
+	switch x := x.(type) {
+	case *v1.Pod:
+		one(&v1.PodTemplateSpec{ObjectMeta: x.ObjectMeta, Spec: x.Spec}, 1)
+	case *v1.PodTemplate:
+		one(&x.Template, 1)
+	case *v1.ReplicationController:
+		one(x.Spec.Template, ptr.Deref(x.Spec.Replicas, 1))
+	case *appsv1.Deployment:
+		appsdefaults.SetObjectDefaults_Deployment(x)
+		one(&x.Spec.Template, *x.Spec.Replicas)
+	case *appsv1.ReplicaSet:
+		appsdefaults.SetObjectDefaults_ReplicaSet(x)
+		one(&x.Spec.Template, *x.Spec.Replicas)
+	case *appsv1.StatefulSet:
+		appsdefaults.SetObjectDefaults_StatefulSet(x)
+		one(&x.Spec.Template, *x.Spec.Replicas)
+	case *appsv1.DaemonSet:
+		appsdefaults.SetObjectDefaults_DaemonSet(x)
+		one(&x.Spec.Template, 1)
+	case *batchv1.Job:
+		batchdefaults.SetObjectDefaults_Job(x)
+		one(&x.Spec.Template, activePods(x))
+	case *batchv1.CronJob: // stands for its next run
+		job := &batchv1.Job{Spec: x.Spec.JobTemplate.Spec}
+		batchdefaults.SetObjectDefaults_Job(job)
+		w.Object = job
+		one(&job.Spec.Template, activePods(job))
+	}
+	return w
+}
+
+// activePods returns how many pods the Job controller wants to run now.
+func activePods(j *batchv1.Job) int32 {
+	finished := slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
+		return c.Status == v1.ConditionTrue && c.Type != batchv1.JobSuspended
+	})
+	switch {
+	case finished || ptr.Deref(j.Spec.Suspend, false):
+		return 0
+	case j.Spec.Completions != nil:
+		return min(*j.Spec.Parallelism, max(*j.Spec.Completions-j.Status.Succeeded, 0))
+	case j.Status.Succeeded > 0:
+		return j.Status.Active
+	}
+	return *j.Spec.Parallelism
+}
+
+// AppliedTo returns the result of kubectl apply's three-way merge into an existing
+// workload of the same built-in kind.
+func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
+	current, err := json.Marshal(old.Object)
+	if err != nil {
+		return nil, err
+	}
+	merged := builtinWorkloads[w.APIVersion+" "+w.Kind]()
+	fields, err := strategicpatch.NewPatchMetaFromStruct(merged)
+	if err != nil {
+		return nil, err
+	}
+	lastApplied := []byte(old.Object.GetAnnotations()[v1.LastAppliedConfigAnnotation])
+	patch, err := strategicpatch.CreateThreeWayMergePatch(lastApplied, w.json, current, fields, true)
+	if err == nil {
+		current, err = strategicpatch.StrategicMergePatchUsingLookupPatchMeta(current, patch, fields)
+	}
+	if err == nil {
+		err = (&Contents{}).decode(current, merged)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s cannot be applied to the existing one: %w", w, shortened(err))
+	}
+	merged.SetNamespace(w.Namespace)
+	return WorkloadOf(w.APIVersion, w.Kind, merged), nil
+}

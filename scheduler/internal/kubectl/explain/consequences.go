@@ -1,0 +1,127 @@
+package explain
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/predict"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+	"example.com/preemption/simulate"
+)
+
+// consequences sums a simulation up by workload and PDB.
+func consequences(plan *workload.Plan, r *simulate.Report) explanation.Consequences {
+	c := explanation.Consequences{Workloads: byWorkload(plan, r)}
+	for _, b := range r.Broken {
+		x := explanation.BrokenBudget{Namespace: b.Budget.Namespace, Name: b.Budget.Name, Shortfall: b.Shortfall, Lasts: b.Lasts, Race: b.Race}
+		c.BrokenBudgets = append(c.BrokenBudgets, x)
+	}
+	for _, b := range r.Blocked {
+		x := explanation.BlockedEviction{Pod: reference(b.Pod), Node: b.Pod.NodeName}
+		for _, pdb := range b.Budgets {
+			x.Budgets = append(x.Budgets, pdb.Name)
+		}
+		c.BlockedEvictions = append(c.BlockedEvictions, x)
+	}
+	return c
+}
+
+func byWorkload(plan *workload.Plan, r *simulate.Report) []explanation.WorkloadOutcome {
+	var list []explanation.WorkloadOutcome
+	index := map[workload.Key]int{}
+	row := func(w *simulate.Workload, p *preemption.Pod) *explanation.WorkloadOutcome {
+		key := workloadOf(plan, w, p)
+		if _, known := index[key]; !known {
+			index[key] = len(list)
+			list = append(list, explanation.WorkloadOutcome{Namespace: key.Namespace, Kind: key.Kind, Name: key.Name})
+		}
+		x := &list[index[key]]
+		x.Applied = x.Applied || slices.ContainsFunc(plan.Applied, func(a *workload.Applied) bool { return a.Workload == w })
+		return x
+	}
+	for i := range r.Pods {
+		p := &r.Pods[i]
+		evicted := len(p.Evictions) > 0 || displaced(p)
+		if p.Pod.Termination != preemption.NotTerminating && p.Lives == 1 && p.State == simulate.Lost {
+			continue // it was only finishing
+		}
+		x := row(p.Workload, p.Pod)
+		if evicted {
+			x.Evicted++
+		}
+		switch {
+		case p.State == simulate.Running && evicted:
+			x.Moved += min(p.Lives-1, 1) // a static pod stays
+		case p.State == simulate.Running:
+			x.Started++
+		case p.State == simulate.Pending:
+			x.Pending++
+		case p.State == simulate.Departed:
+			x.Removed++
+		default:
+			x.Lost++
+		}
+		x.Reason = cmp.Or(x.Reason, p.Reason)
+	}
+	for _, w := range r.Workloads {
+		x := row(w.Workload, nil)
+		if x.Failed, x.NotCreated = w.Failed, max(w.Missing-x.Lost, 0); x.Pending == 0 {
+			x.Reason = w.Reason
+		}
+	}
+	for _, refused := range r.Refusals {
+		x := row(nil, refused.Pod)
+		x.NotCreated, x.Reason, x.Applied = x.NotCreated+1, refused.Reason, true
+	}
+	slices.SortStableFunc(list, func(a, b explanation.WorkloadOutcome) int {
+		return cmp.Or(first(a.Applied, b.Applied), first(a.Failed, b.Failed), b.Pending+b.Lost+b.NotCreated-a.Pending-a.Lost-a.NotCreated, b.Evicted-a.Evicted)
+	})
+	return list
+}
+
+// first orders true before false.
+func first(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+func displaced(p *simulate.PodReport) bool {
+	return p.Deleted == predict.ReasonDrain || p.Deleted == predict.ReasonNodeFailure
+}
+
+func workloadOf(plan *workload.Plan, w *simulate.Workload, p *preemption.Pod) workload.Key {
+	if w != nil {
+		return workload.Key{Namespace: w.Namespace, Owner: w.Owner}
+	}
+	return plan.KeyOf(p)
+}
+
+// diagnose gives the first workloads with pending pods the scheduler's reason, which takes
+// an examination of all nodes for each.
+func diagnose(ctx context.Context, plan *workload.Plan, r *simulate.Report, list []explanation.WorkloadOutcome) error {
+	for i, w := range list[:min(len(list), 10)] {
+		key := workload.Key{Namespace: w.Namespace, Owner: preemption.Owner{Kind: w.Kind, Name: w.Name}}
+		j := slices.IndexFunc(r.Pods, func(p simulate.PodReport) bool {
+			return p.State == simulate.Pending && p.Node == "" && p.Pod.Group == "" && workloadOf(plan, p.Workload, p.Pod) == key
+		})
+		if j < 0 {
+			continue
+		}
+		x, err := r.Why(ctx, &r.Pods[j])
+		if err != nil {
+			return err
+		}
+		filters, _, _ := strings.Cut(x.Message(), ". ")
+		list[i].Reason = cmp.Or(filters, w.Reason)
+	}
+	return nil
+}

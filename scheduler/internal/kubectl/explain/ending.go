@@ -1,0 +1,81 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+
+	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/simulate"
+)
+
+// An ending indexes the report of a simulation.
+type ending struct {
+	*simulate.Report
+	pods     map[podKey]*simulate.PodReport
+	violated map[podKey][]string          // the PDBs that evicting a pod violated
+	gone     map[string][]*simulate.Event // by node
+}
+
+func newEnding(r *simulate.Report) *ending {
+	e := &ending{Report: r, pods: map[podKey]*simulate.PodReport{}, violated: map[podKey][]string{}, gone: map[string][]*simulate.Event{}}
+	for i := range r.Pods {
+		e.pods[keyOf(r.Pods[i].Pod)] = &r.Pods[i]
+	}
+	for _, v := range r.Violations {
+		e.violated[keyOf(v.Victim)] = append(e.violated[keyOf(v.Victim)], v.Budget.Name)
+	}
+	for i := range r.Events {
+		if event := &r.Events[i]; event.Kind == simulate.Gone {
+			e.gone[event.Node] = append(e.gone[event.Node], event)
+		}
+	}
+	return e
+}
+
+// conclude turns the report of one cycle into that of the pod's whole course.
+func (e *ending) conclude(x *item) {
+	r, end := &x.report.Explanation, e.pods[x.original]
+	r.Victims, r.PDBViolations, r.LongestGracePeriodSeconds = append([]explanation.Victim{}, x.victims...), 0, 0
+	for _, v := range r.Victims {
+		violated := e.violated[podKey{v.Namespace, v.Name}]
+		r.PDBViolations += min(len(violated), 1)
+		r.LongestGracePeriodSeconds = max(r.LongestGracePeriodSeconds, v.GracePeriodSeconds)
+		for i := range v.Budgets {
+			v.Budgets[i].Violated = slices.Contains(violated, v.Budgets[i].Name)
+		}
+	}
+	switch r.Node = end.Node; {
+	case end.State != simulate.Running:
+		r.State, r.Node = explanation.StateNoHelp, ""
+		r.StateReason = cmp.Or(r.StateReason, end.Reason, end.Deleted)
+	case len(r.Victims) > 0:
+		r.State = explanation.StatePreempts
+	case r.Outcome == explanation.Fits:
+		r.State = explanation.StateFits
+	case r.State != explanation.StateUnderWay:
+		r.State, r.WaitsFor = explanation.StateFitsOnceGone, nil
+		for _, g := range e.gone[end.Node] {
+			if x.since <= g.At && g.At <= end.First {
+				r.WaitsFor = append(r.WaitsFor, explanation.Terminating{Namespace: g.Pod.Namespace, Name: g.Pod.Name, Node: g.Node, GraceLeftSeconds: seconds(g.At - x.since)})
+			}
+		}
+	}
+}
+
+// otherVictims lists the victims of other pods than the items.
+func (e *ending) otherVictims(items []*item) (list []explanation.Reference) {
+	own := map[podKey]bool{}
+	for _, x := range items {
+		for _, v := range x.victims {
+			own[podKey{v.Namespace, v.Name}] = true
+		}
+	}
+	for _, p := range e.Preemptions {
+		for _, v := range p.Victims {
+			if !own[keyOf(v)] {
+				list, own[keyOf(v)] = append(list, reference(v)), true
+			}
+		}
+	}
+	return list
+}

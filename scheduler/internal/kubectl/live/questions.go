@@ -1,0 +1,89 @@
+package live
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+)
+
+// Finished pods hold no resources.
+var activePods = query{resource: "pods", fields: "status.phase!=Succeeded,status.phase!=Failed"}
+
+// History lists what tells of past preemptions in a namespace, or in all for "".
+func (r *Reader) History(ctx context.Context, namespace string) {
+	r.list(ctx, query{resource: "pods", namespace: namespace})
+	r.list(ctx, query{"events", namespace, "reason=Preempted"})
+	r.list(ctx, query{"events", namespace, "reason=Preempting"})
+	groups := slices.ContainsFunc(r.Contents.Events, func(e dump.Event) bool { return strings.Contains(e.Note, "podgroup ") })
+	r.listIf(ctx, groups, "podgroups", "compositepodgroups")
+}
+
+// AllPods replaces the pods with those of all namespaces. If it fails they stay as they are.
+func (r *Reader) AllPods(ctx context.Context) error { return r.try(ctx, query{resource: "pods"}) }
+
+// Audit lists what an audit checks.
+func (r *Reader) Audit(ctx context.Context) {
+	r.list(ctx, activePods)
+	r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses")
+}
+
+// A Question says what a scheduling question covers besides the existing pods.
+type Question struct {
+	Manifest *dump.Manifest
+	// Rollouts: controllers may create pods from their templates.
+	Rollouts bool
+	// Devices: flags may add a request for an extended resource.
+	Devices bool
+}
+
+// Scheduling lists nodes and pods, and then the kinds that those pods or the question
+// refer to.
+func (r *Reader) Scheduling(ctx context.Context, q Question) {
+	c := r.Contents
+	if r.listIf(ctx, true, "nodes"); c.Unread("nodes") {
+		return
+	}
+	if r.list(ctx, activePods); c.Unread("pods") {
+		return
+	}
+	var specs []*v1.PodSpec
+	owners, applied := map[string]bool{}, map[string]bool{}
+	for _, p := range c.Cluster.Pods {
+		specs = append(specs, &p.Spec)
+		if owner := metav1.GetControllerOfNoCopy(p); owner != nil {
+			owners[owner.Kind] = true
+		}
+	}
+	if q.Manifest != nil {
+		for _, w := range q.Manifest.Workloads {
+			applied[w.Kind] = true
+			for _, t := range w.Templates {
+				specs = append(specs, &t.Pod.Spec)
+			}
+		}
+	}
+	some := func(f func(*v1.PodSpec) bool) bool { return slices.ContainsFunc(specs, f) }
+	creates := q.Rollouts || q.Manifest != nil
+
+	r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses", "resourcequotas")
+	r.listIf(ctx, some(func(p *v1.PodSpec) bool { return p.SchedulingGroup != nil }), "podgroups", "compositepodgroups")
+	r.listIf(ctx, creates || some(dump.SelectsNamespaces), "namespaces")
+	r.listIf(ctx, creates, "limitranges", "runtimeclasses")
+	r.listIf(ctx, applied["StatefulSet"] || some(dump.UsesVolumeClaims), "persistentvolumeclaims", "persistentvolumes",
+		"storageclasses", "csinodes", "csidrivers", "csistoragecapacities", "volumeattachments")
+	claims := some(func(p *v1.PodSpec) bool { return len(p.ResourceClaims) > 0 })
+	r.listIf(ctx, claims || q.Devices || some(dump.UsesExtendedResources), "deviceclasses")
+	r.listIf(ctx, claims || len(c.Plugins.DeviceClasses) > 0, "resourceslices", "resourceclaims", "resourceclaimtemplates", "devicetaintrules")
+	r.listIf(ctx, applied["Job"] || owners["Job"], "jobs")
+	r.listIf(ctx, applied["StatefulSet"] || owners["StatefulSet"], "statefulsets")
+	r.listIf(ctx, applied["DaemonSet"] || creates && owners["DaemonSet"], "daemonsets")
+	if applied["Deployment"] || applied["ReplicaSet"] || creates && owners["ReplicaSet"] {
+		r.listIf(ctx, true, "deployments")
+		r.list(ctx, query{resource: "replicasets", fields: "status.replicas!=0"}) // most are history
+	}
+}

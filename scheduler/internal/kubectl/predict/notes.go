@@ -1,0 +1,56 @@
+package predict
+
+import "example.com/preemption/simulate"
+
+// noteUncertain says what was assumed or left out that bears on this outcome.
+func (m *Model) noteUncertain(r *simulate.Report) {
+	s := m.situation
+	if m.ties > 0 {
+		s.Note("placements with several equally good nodes, among which kube-scheduler picks at random: %d", m.ties)
+	}
+	if len(s.Cluster.Nodes()) > 100 && m.cycles > 0 {
+		s.Note("all nodes were compared; above 100 nodes kube-scheduler compares a sample, and may choose other nodes and victims")
+	}
+	for _, b := range r.Broken {
+		if b.Race {
+			s.Note("PDB %s is broken by a race: preemptors that arrive together may all see the same allowance; this is the worst case", b.Budget)
+		}
+	}
+	for _, p := range r.Pods {
+		m.notePod(&p)
+	}
+	if m.plan.Replicas() > 0 && !s.Contents.Live && len(s.Contents.ResourceQuotas) == 0 {
+		s.Note("no ResourceQuotas in the input: new pods are admitted as if there were none")
+	}
+	if n := len(m.LeftOut); n > 0 {
+		s.Note("pods that are not tried, and may evict others once they are: %d (such as %s: %s)", n, m.LeftOut[0], s.NotTried(m.LeftOut[0]))
+	}
+}
+
+func (m *Model) notePod(p *simulate.PodReport) {
+	s := m.situation
+	if p.Deleted == simulate.ReasonRollout && !p.Workload.Update.Recreate && len(p.Workload.Slots) == 0 {
+		s.Note("a rolling update is a race between new pods and terminating old ones: new pods are assumed to be ready at once, and real runs differ")
+	}
+	if p.State == simulate.Pending && s.MinRunTime() > 0 {
+		s.Note("pods that minRunTime holds back are shown as pending; they may preempt within %v", s.MinRunTime())
+	}
+	if p.Pod.NodeName != "" && m.condition(p.Pod)&simulate.Stuck != 0 {
+		s.Note("terminating pods that are overdue or on an unreachable node are assumed to stay until somebody removes them")
+	}
+	key := m.plan.KeyOf(p.Pod)
+	if len(p.Evictions) == 0 && p.Deleted == "" && p.Pod.NodeName != "" || m.plan.Has(key) || s.Cluster.Pod(p.Pod.Namespace, p.Pod.Name) == nil {
+		return
+	}
+	switch key.Kind {
+	case "Pod", "ReplicaSet", "ReplicationController", "DaemonSet":
+	case "Deployment":
+		s.Note("Deployments are missing from the input: rollouts under way are not continued")
+	case "StatefulSet":
+		s.Note("StatefulSets are missing from the input: they are assumed to replace their pods in order and to want no more")
+	case "Job":
+		s.Note("Jobs are missing from the input: they are assumed to have the default backoffLimit and no podFailurePolicy")
+	default:
+		s.Note("the controller of kind %s is not modelled: it is assumed to replace an evicted pod at once", key.Kind)
+	}
+}

@@ -1,0 +1,235 @@
+// Package predict sets a situation up for package simulate. Every answer about more than
+// one scheduling cycle comes from it.
+package predict
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+	"example.com/preemption/simulate"
+)
+
+// A Model is a world to be played once.
+type Model struct {
+	simulate.World
+	Ledger *situation.Ledger
+	// LeftOut are the pending and new pods that the scheduler does not try.
+	LeftOut []*preemption.Pod
+	// Observe, if set, sees each scheduling cycle.
+	Observe func(simulate.Decision) error
+
+	situation *situation.Situation
+	plan      *workload.Plan
+	held      func(*preemption.Pod) bool // pending pods that take no part
+	lost      map[string]bool            // nodes whose kubelets do not answer
+	cycles    int
+	ties      int
+}
+
+func newModel(s *situation.Situation, held func(*preemption.Pod) bool) (*Model, error) {
+	ledger, err := s.NewLedger()
+	if err != nil {
+		return nil, err
+	}
+	m := &Model{Ledger: ledger, situation: s, held: held, lost: map[string]bool{}}
+	m.World = simulate.World{
+		Cluster: s.Cluster, Now: s.Now.Truncate(time.Second), Policy: simulate.Policy{Evaluator: s.Evaluator}, Condition: m.condition,
+		Lag: true, SkipBackOff: s.State.Release.String() >= "1.33",
+		QueueOrder: func(a, b *preemption.Pod) int {
+			return kube.PodOf(a).CreationTimestamp.Compare(kube.PodOf(b).CreationTimestamp.Time)
+		},
+		Recreate: func(_, _ *preemption.Pod, _ int) simulate.Recreation { return simulate.Recreation{} }, // only workloads do
+		Hooks:    simulate.Hooks{Admit: ledger.Create, Configure: s.Configure, Decided: m.decided, Choose: m.choose, Bind: m.bind, Remove: ledger.Remove},
+	}
+	m.Policy.Evaluator.Filters, m.Policy.Evaluator.Contrast = ledger.Filters(), false
+	for _, n := range s.Cluster.Nodes() {
+		m.lost[n.Name] = slices.ContainsFunc(kube.NodeOf(n).Spec.Taints, func(t v1.Taint) bool { return t.Key == v1.TaintNodeUnreachable })
+	}
+	for _, group := range s.Contents.Cluster.PodGroups {
+		if g := s.Gang(group); g != nil {
+			m.Gangs = append(m.Gangs, g)
+		}
+	}
+	return m, nil
+}
+
+// Everything models the whole cluster: all pending pods, the plan, drains and failures.
+func Everything(s *situation.Situation, plan *workload.Plan) (*Model, error) {
+	m, err := newModel(s, func(*preemption.Pod) bool { return false })
+	if err != nil {
+		return nil, err
+	}
+	m.plan, m.Workloads, m.Budgets = plan, plan.Others(), plan.Budgets()
+	for _, p := range s.State.Pods {
+		if p.NodeName == "" && s.NotTried(p) != "" {
+			m.LeftOut = append(m.LeftOut, p)
+		}
+	}
+	for _, a := range plan.Applied {
+		switch {
+		case s.NotTried(a.Sample) == "":
+			m.Workloads = append(m.Workloads, a.Workload)
+		case a.Replicas == 1:
+			m.LeftOut = append(m.LeftOut, a.Sample)
+		default:
+			m.LeftOut = append(m.LeftOut, workload.Copies(s, a.Sample, a.Replicas)...)
+		}
+	}
+	for _, p := range plan.Pods {
+		if s.NotTried(p) != "" {
+			m.LeftOut = append(m.LeftOut, p)
+		} else if err := m.Enter(p); err != nil {
+			return nil, err
+		}
+	}
+	return m, m.disturbNodes()
+}
+
+// Aftermath models what follows from the decision on some pods. Other pending pods are left
+// aside unless they are nominated, PDBs stay as they are charged, and controllers only
+// replace victims.
+func Aftermath(s *situation.Situation, subject func(*preemption.Pod) bool) (*Model, error) {
+	held := func(p *preemption.Pod) bool { return p.NodeName == "" && p.NominatedNode == "" && !subject(p) }
+	m, err := newModel(s, held)
+	if err != nil {
+		return nil, err
+	}
+	m.Workloads = workload.NewIndex(s).Replacing(held)
+	return m, nil
+}
+
+// OneByOne models pods that arrive a second apart. Their victims are gone at once and for
+// good, and nothing else happens.
+func OneByOne(s *situation.Situation, pods []*preemption.Pod) (*Model, error) {
+	m, err := newModel(s, func(*preemption.Pod) bool { return true })
+	if err != nil {
+		return nil, err
+	}
+	m.Gangs, m.Lag, m.SkipGrace, m.SkipBackOff, m.Horizon = nil, false, true, true, time.Duration(len(pods))*time.Second
+	m.Condition = func(p *preemption.Pod) simulate.Condition { return m.condition(p) | simulate.Stuck }
+	m.Hooks.Configure = func(e *preemption.Evaluator, p *preemption.Pod, _ time.Time) { s.Configure(e, p, s.Now) }
+	for i, p := range pods {
+		m.Arrivals = append(m.Arrivals, simulate.Arrival{At: time.Duration(i) * time.Second, Pod: p})
+	}
+	// Scores change how many identical pods fit only if those attract each other.
+	if a := kube.PodOf(pods[0]).Spec.Affinity; a == nil || a.PodAffinity == nil {
+		m.Hooks.Choose = firstFeasible
+	}
+	return m, nil
+}
+
+// Enter creates a pod at the start, or puts it in the place of a pending one of its name.
+func (m *Model) Enter(p *preemption.Pod) error {
+	switch have := m.Cluster.Pod(p.Namespace, p.Name); {
+	case have == p:
+	case have == nil:
+		m.Pending = append(m.Pending, p)
+	case have.NodeName != "":
+		return fmt.Errorf("there is a pod %s already, on node %s: give the new one another name", p, have.NodeName)
+	default:
+		m.Cluster = m.Cluster.Clone()
+		return m.Cluster.UpdatePod(p)
+	}
+	return nil
+}
+
+// Run plays the model to its end and adds what is uncertain to the situation's notes.
+func (m *Model) Run(ctx context.Context) (*simulate.Report, error) {
+	m.situation.Progress("simulating")
+	r, err := simulate.Run(ctx, m.World)
+	if err == nil && m.plan != nil {
+		m.noteUncertain(r)
+	}
+	return r, err
+}
+
+// Patience is how long a terminating pod may be overdue before it counts as stuck.
+const Patience = time.Minute
+
+func (m *Model) condition(p *preemption.Pod) (c simulate.Condition) {
+	s := m.situation
+	switch {
+	case p.NodeName == "" && (m.held(p) || s.NotTried(p) != ""):
+		return simulate.Held
+	case situation.Unready(kube.PodOf(p)):
+		c = simulate.Unready
+	case s.Failed[p.NodeName]:
+		c = simulate.Failing
+	}
+	if m.lost[p.NodeName] && p.GracePeriod > 0 || p.Termination != preemption.NotTerminating && s.Now.Sub(p.TerminatesAt) > Patience {
+		c |= simulate.Stuck
+	}
+	if situation.Static(p) {
+		c |= simulate.Static
+	}
+	return c
+}
+
+func (m *Model) decided(d simulate.Decision) error {
+	s := m.situation
+	m.cycles++
+	s.Progress(fmt.Sprintf("simulating: scheduling cycle %d, at %v", m.cycles, d.At))
+	for _, p := range d.Pods {
+		if err := s.Require(p, d.Outcome()); err != nil {
+			return err
+		}
+		for _, note := range m.Ledger.Ignored(p) {
+			s.Note("%s", note)
+		}
+		if name := situation.SchedulerOf(kube.PodOf(p)); name != s.Scheduler {
+			s.Note("new pods for the scheduler %s are placed as %s would place them", name, s.Scheduler)
+		}
+	}
+	if m.Observe == nil {
+		return nil
+	}
+	return m.Observe(d)
+}
+
+func (m *Model) choose(c *preemption.Cluster, p *preemption.Pod, feasible iter.Seq2[*preemption.Node, error]) (*preemption.Node, error) {
+	var nodes []*preemption.Node
+	for n, err := range feasible {
+		if err != nil {
+			return nil, err
+		}
+		nodes = append(nodes, n)
+	}
+	best, err := m.Ledger.Best(c, p, nodes)
+	if len(best) == 0 {
+		return nil, cmp.Or(err, errNoNode)
+	}
+	if len(best) > 1 {
+		m.ties++
+	}
+	return best[0], nil
+}
+
+var errNoNode = errors.New("no node is feasible although one was")
+
+func firstFeasible(_ *preemption.Cluster, _ *preemption.Pod, feasible iter.Seq2[*preemption.Node, error]) (*preemption.Node, error) {
+	for n, err := range feasible {
+		return n, err
+	}
+	return nil, errNoNode
+}
+
+func (m *Model) bind(c *preemption.Cluster, p *preemption.Pod, n *preemption.Node) error {
+	err := m.Ledger.Bind(c, p, n)
+	if p.Group != "" && errors.Is(err, scheduler.ErrUnavailable) {
+		m.situation.Note("the members of gang %s/%s compete for devices, which is not modelled: the gang may not fit", p.Namespace, p.Group)
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,136 @@
+package situation
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config/scheme"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config/validation"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/plugin"
+)
+
+// A Config is one profile of a KubeSchedulerConfiguration. The zero value is the default.
+type Config struct {
+	Profile *config.KubeSchedulerProfile
+	policy  policy
+	ignored []string
+}
+
+// ReadConfig reads the profile of a scheduler. If the name is "" that is the only profile,
+// or else the default scheduler's.
+func ReadConfig(file, schedulerName string) (Config, error) {
+	data, err := dump.ReadObject(file)
+	if err != nil {
+		return Config{}, err
+	}
+	decoded, gvk, err := scheme.Codecs.UniversalDecoder().Decode(data, nil, nil)
+	all, ok := decoded.(*config.KubeSchedulerConfiguration)
+	if runtime.IsNotRegisteredError(err) || runtime.IsMissingKind(err) || runtime.IsMissingVersion(err) || err == nil && !ok {
+		err = errors.New("want a KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1")
+	}
+	if err != nil {
+		return Config{}, fmt.Errorf("%s: %w", file, err)
+	}
+	all.APIVersion = gvk.GroupVersion().String()
+	if err := validation.ValidateKubeSchedulerConfiguration(all); err != nil {
+		return Config{}, fmt.Errorf("%s: %w", file, err)
+	}
+	var have []string
+	for i, p := range all.Profiles {
+		if p.SchedulerName == cmp.Or(schedulerName, v1.DefaultSchedulerName) || schedulerName == "" && len(all.Profiles) == 1 {
+			return configOf(all, &all.Profiles[i])
+		}
+		have = append(have, p.SchedulerName)
+	}
+	return Config{}, fmt.Errorf("%s has profiles for %s: choose one with --scheduler-name", file, strings.Join(have, ", "))
+}
+
+func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedulerProfile) (Config, error) {
+	c := Config{Profile: profile}
+	ignore := func(set bool, what string) {
+		if set {
+			c.ignored = append(c.ignored, what)
+		}
+	}
+	ignore(len(all.Extenders) > 0, "extenders")
+	inTree, enabled := plugins.NewInTreeRegistry(), profile.Plugins.Names()
+	for _, p := range profile.Plugins.MultiPoint.Enabled {
+		enabled = append(enabled, p.Name)
+	}
+	for _, name := range enabled {
+		ignore(inTree[name] == nil && name != plugin.Name, "the plugin "+name)
+	}
+	for _, pc := range profile.PluginConfig {
+		switch args := pc.Args.(type) {
+		case *config.NodeResourcesFitArgs:
+			ignore(len(args.IgnoredResources)+len(args.IgnoredResourceGroups) > 0, "ignored resources")
+		case *config.NodeAffinityArgs:
+			ignore(args.AddedAffinity != nil && args.AddedAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil, "required addedAffinity")
+		case *config.PodTopologySpreadArgs:
+			hard := func(c v1.TopologySpreadConstraint) bool { return c.WhenUnsatisfiable == v1.DoNotSchedule }
+			ignore(slices.ContainsFunc(args.DefaultConstraints, hard), "default constraints with DoNotSchedule")
+		}
+		ignore(pc.Name == plugin.Name, "the arguments of the plugin "+plugin.Name)
+	}
+	return c, nil
+}
+
+// applyConfig takes the policy of the plugin that preempts in the profile.
+func (s *Situation) applyConfig() {
+	c := &s.Config
+	if len(c.ignored) > 0 {
+		s.Note("not modelled from the scheduler's configuration: %s", strings.Join(c.ignored, ", "))
+	}
+	switch ours, upstream := s.Plugins.PostFiltersWith(plugin.Name), s.Plugins.PostFiltersWith(names.DefaultPreemption); {
+	case ours && upstream:
+		s.Note("the profile enables both DefaultPreemption and %s: the answer is that of %[1]s alone", plugin.Name)
+	case upstream:
+		c.policy = policy{}
+	case !ours:
+		c.policy = policy{NeverEvict: &preemption.Selector{}}
+		s.Note("the profile has no preemption plugin, so nothing is evicted")
+	}
+	s.Evaluator.Victims, s.Evaluator.Budgets = c.policy.Victims, c.policy.Budgets
+}
+
+// Configure applies the parts of the policy that depend on the preemptor and the time.
+func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod, now time.Time) {
+	policy := s.Config.policy
+	if policy.MinRunTime == 0 && policy.NeverEvict == nil {
+		return
+	}
+	ranLongEnough := preemption.MinRunTime(now, policy.MinRunTime)
+	protected := func(p *preemption.Pod) bool { return policy.NeverEvict != nil && policy.NeverEvict.Matches(p.Labels) }
+	e.Eligible = func(p *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
+		return (policy.MinRunTime == 0 || ranLongEnough(p, v, n)) && !slices.ContainsFunc(v.Pods, protected)
+	}
+}
+
+// MinRunTime is how long the policy protects a pod after its start.
+func (s *Situation) MinRunTime() time.Duration { return s.Config.policy.MinRunTime }
+
+// EvaluatorFor returns the evaluator for one cycle of a pod now.
+func (s *Situation) EvaluatorFor(p *preemption.Pod) *preemption.Evaluator {
+	e := s.Evaluator
+	s.Configure(&e, p, s.Now)
+	return &e
+}
+
+type policy struct {
+	Victims    preemption.VictimPolicy
+	Budgets    preemption.BudgetPolicy
+	MinRunTime time.Duration
+	NeverEvict *preemption.Selector
+}

@@ -1,0 +1,153 @@
+package situation
+
+import (
+	"errors"
+	"fmt"
+
+	v1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/component-helpers/storage/ephemeral"
+	"k8s.io/component-helpers/storage/volume"
+	"k8s.io/utils/ptr"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler"
+	"example.com/preemption/scheduler/internal/kubectl/admission"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+)
+
+// A Ledger is the state that new pods use up besides the capacity of nodes: volumes,
+// devices and quotas. Each simulation has its own.
+type Ledger struct {
+	*scheduler.Profile
+	situation *Situation
+	quotas    admission.Quotas
+	created   int
+}
+
+// NewLedger returns the state at the start, with the claims of the manifest.
+func (s *Situation) NewLedger() (*Ledger, error) {
+	c := s.Contents
+	objects := s.objects
+	if !s.devicesKnown {
+		objects.DeviceClasses, objects.ResourceClaims = nil, nil
+	}
+	profile, err := scheduler.NewProfile(objects, scheduler.ProfileOptions{
+		Release: s.State.Release, Config: s.Config.Profile, AllVolumeClaims: c.Live || len(objects.PersistentVolumeClaims) > 0,
+	})
+	if err != nil {
+		return nil, err
+	}
+	l := &Ledger{Profile: profile, situation: s}
+	if l.quotas, err = admission.NewQuotas(c); err != nil || s.Manifest == nil {
+		return l, err
+	}
+	for _, claim := range s.Manifest.Claims {
+		if refusal, err := l.createClaim(claim); err != nil {
+			return nil, err
+		} else if refusal != "" {
+			return nil, fmt.Errorf("PersistentVolumeClaim %s/%s would be refused: %s", claim.Namespace, claim.Name, refusal)
+		}
+	}
+	return l, nil
+}
+
+// PlanClaim registers a claim that is created together with the first pod that uses it.
+func (s *Situation) PlanClaim(claim *v1.PersistentVolumeClaim) {
+	s.planned[types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name}] = claim
+}
+
+// Create gives a new pod, or the copy of an old one, its own object and claims, and charges
+// the quotas. It returns the pod, or why it is refused.
+func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal string, err error) {
+	l.created++
+	like := kube.PodOf(p)
+	object, out := *like, *p
+	object.Name, object.UID = p.Name, types.UID(fmt.Sprint("created-", l.created))
+	object.Spec.NodeName, object.Status = "", v1.PodStatus{}
+	object.DeletionTimestamp, object.DeletionGracePeriodSeconds, object.Finalizers = nil, nil, nil
+	if out.Object = &object; like.Spec.NodeName != "" { // its requests may have come from its status
+		fresh, err := l.situation.convert(&object)
+		if err != nil {
+			return nil, "", err
+		}
+		out.Requests, out.GracePeriod = fresh.Requests, fresh.GracePeriod
+	}
+	for i := range object.Spec.Volumes {
+		if refusal, err := l.createClaim(l.claimFor(&object, &object.Spec.Volumes[i])); err != nil || refusal != "" {
+			return nil, refusal, err
+		}
+	}
+	if refusal, err := l.quotas.Charge(&object); err != nil || refusal != "" {
+		return nil, refusal, err
+	}
+	for _, ref := range object.Spec.ResourceClaims {
+		if spec := l.situation.deviceRequest(like, ref); spec != nil {
+			claim := &resourcev1.ResourceClaim{ObjectMeta: ownedBy(&object, string(object.UID)+"-"+ref.Name), Spec: *spec}
+			l.AddResourceClaim(claim)
+			object.Status.ResourceClaimStatuses = append(object.Status.ResourceClaimStatuses, v1.PodResourceClaimStatus{Name: ref.Name, ResourceClaimName: &claim.Name})
+		}
+	}
+	return &out, "", nil
+}
+
+// Remove releases what a pod held.
+func (l *Ledger) Remove(p *preemption.Pod) error {
+	return errors.Join(l.quotas.Release(kube.PodOf(p)), l.Profile.Remove(p))
+}
+
+func ownedBy(p *v1.Pod, name string) metav1.ObjectMeta {
+	owner := metav1.NewControllerRef(p, v1.SchemeGroupVersion.WithKind("Pod"))
+	return metav1.ObjectMeta{Namespace: p.Namespace, Name: name, OwnerReferences: []metav1.OwnerReference{*owner}}
+}
+
+// claimFor returns the claim that a controller creates for a volume, or nil.
+func (l *Ledger) claimFor(p *v1.Pod, v *v1.Volume) *v1.PersistentVolumeClaim {
+	switch {
+	case v.PersistentVolumeClaim != nil:
+		return l.situation.planned[types.NamespacedName{Namespace: p.Namespace, Name: v.PersistentVolumeClaim.ClaimName}]
+	case v.Ephemeral != nil && v.Ephemeral.VolumeClaimTemplate != nil:
+		return &v1.PersistentVolumeClaim{ObjectMeta: ownedBy(p, ephemeral.VolumeClaimName(p, v)), Spec: v.Ephemeral.VolumeClaimTemplate.Spec}
+	}
+	return nil
+}
+
+// createClaim leaves a claim that exists alone, unless it is ephemeral.
+func (l *Ledger) createClaim(claim *v1.PersistentVolumeClaim) (refusal string, err error) {
+	s := l.situation
+	if claim == nil || len(claim.OwnerReferences) == 0 && l.VolumeClaim(claim.Namespace, claim.Name) != nil {
+		return "", nil
+	}
+	if o := &s.objects; !s.Contents.Live && len(o.StorageClasses)+len(o.PersistentVolumes)+len(o.PersistentVolumeClaims) == 0 {
+		return "", nil // Ignored says that volumes are ignored
+	}
+	claim = admission.Claim(claim, s.objects.StorageClasses)
+	if refusal, err := l.quotas.Charge(claim); err != nil || refusal != "" {
+		return refusal, err
+	}
+	provisioned, err := l.AddVolumeClaim(claim)
+	if provisioned {
+		s.Note("StorageClass %s binds immediately: the zone of a new volume is unknown, and may rule out the predicted node", volume.GetPersistentVolumeClaimClass(claim))
+	}
+	return "", err
+}
+
+// deviceRequest returns what a claim from a template asks for, or nil. Without the
+// template, the claim that the pod already has tells.
+func (s *Situation) deviceRequest(p *v1.Pod, ref v1.PodResourceClaim) *resourcev1.ResourceClaimSpec {
+	if ref.ResourceClaimTemplateName == nil || !s.devicesKnown {
+		return nil
+	}
+	if t := dump.Find(s.Contents.ResourceClaimTemplates, p.Namespace, *ref.ResourceClaimTemplateName); t != nil {
+		return &t.Spec.Spec
+	}
+	for _, status := range p.Status.ResourceClaimStatuses {
+		if claim := dump.Find(s.objects.ResourceClaims, p.Namespace, ptr.Deref(status.ResourceClaimName, "")); claim != nil && status.Name == ref.Name {
+			return &claim.Spec
+		}
+	}
+	return nil
+}

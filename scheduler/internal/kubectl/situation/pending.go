@@ -1,0 +1,101 @@
+package situation
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+)
+
+// NotTried says why the scheduler does not try a pending pod, or why the input does not
+// tell what it would do. It is "" for a pod that is tried.
+func (s *Situation) NotTried(pod *preemption.Pod) string {
+	p := kube.PodOf(pod)
+	switch {
+	case p.DeletionTimestamp != nil:
+		return BeingDeleted
+	case SchedulerOf(p) != s.Scheduler:
+		return OtherScheduler + SchedulerOf(p)
+	case len(p.Spec.SchedulingGates) > 0:
+		var names []string
+		for _, g := range p.Spec.SchedulingGates {
+			names = append(names, g.Name)
+		}
+		return "it has scheduling gates: " + strings.Join(names, ", ")
+	case pod.Group != "" && s.State.Release.String() >= "1.37" && dump.Find(s.Contents.Cluster.PodGroups, p.Namespace, pod.Group) == nil:
+		return "it waits for its PodGroup " + pod.Group + ", which is not in the input"
+	case !s.Plugins.KnowsDevices(p) && (dump.Stored(p) || !s.canCreateClaims(p)):
+		return "it claims devices (spec.resourceClaims), and its ResourceClaims, the DeviceClasses or the ResourceSlices are not in the input"
+	}
+	return ""
+}
+
+// How the reasons start that callers tell apart.
+const (
+	BeingDeleted   = "it is being deleted"
+	OtherScheduler = "it is for another scheduler: "
+)
+
+func (s *Situation) canCreateClaims(p *v1.Pod) bool {
+	return s.devicesKnown && !slices.ContainsFunc(p.Spec.ResourceClaims, func(ref v1.PodResourceClaim) bool {
+		return s.deviceRequest(p, ref) == nil && dump.Find(s.objects.ResourceClaims, p.Namespace, ptr.Deref(ref.ResourceClaimName, "")) == nil
+	})
+}
+
+// SchedulerOf returns the name of the pod's scheduler.
+func SchedulerOf(p *v1.Pod) string { return cmp.Or(p.Spec.SchedulerName, v1.DefaultSchedulerName) }
+
+// Require returns an error if the decision on a pod depends on objects that could not be
+// listed.
+func (s *Situation) Require(pod *preemption.Pod, outcome preemption.Outcome) error {
+	var needs []string
+	p := kube.PodOf(pod)
+	if outcome == preemption.OutcomePreempt {
+		needs = append(needs, "poddisruptionbudgets")
+	}
+	if outcome != preemption.OutcomeFits || pod.Group != "" {
+		needs = append(needs, "podgroups", "compositepodgroups") // listed only if pods name groups
+	}
+	if s.selectsNamespaces || dump.SelectsNamespaces(&p.Spec) {
+		needs = append(needs, "namespaces")
+	}
+	for _, claim := range s.Plugins.VolumeClaims(p) {
+		needs = append(needs, "persistentvolumeclaims", "persistentvolumes", "csinodes")
+		if claim == nil || claim.Spec.VolumeName == "" {
+			needs = append(needs, "storageclasses", "csidrivers", "csistoragecapacities")
+		}
+	}
+	return s.Contents.Require(needs...)
+}
+
+// DeferredResize reports whether a running pod waits for room to grow.
+func DeferredResize(p *v1.Pod) bool {
+	return slices.ContainsFunc(p.Status.Conditions, func(c v1.PodCondition) bool {
+		return c.Type == v1.PodResizePending && c.Reason == v1.PodReasonDeferred
+	})
+}
+
+// Unready reports whether the pod is known not to be ready.
+func Unready(p *v1.Pod) bool {
+	return slices.ContainsFunc(p.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == v1.PodReady && c.Status != v1.ConditionTrue })
+}
+
+// Static reports whether the pod mirrors a static pod of a kubelet.
+func Static(p *preemption.Pod) bool {
+	_, mirror := kube.PodOf(p).Annotations[v1.MirrorPodAnnotationKey]
+	return mirror || p.Owner.Kind == "Node"
+}
+
+// Withdraw takes a pending pod out of the cluster.
+func (s *Situation) Withdraw(p *preemption.Pod) error {
+	if have := s.Cluster.Pod(p.Namespace, p.Name); have == nil || have.NodeName != "" {
+		return nil
+	}
+	return s.Cluster.RemovePod(p.Namespace, p.Name)
+}

@@ -1,0 +1,133 @@
+// Package workload describes the controllers of a cluster, and what applying a manifest
+// does to them, in the terms of package simulate.
+package workload
+
+import (
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+)
+
+// A Key identifies a workload. Pods of a Deployment have its key, not their ReplicaSet's.
+type Key struct {
+	Namespace string
+	preemption.Owner
+}
+
+var (
+	throughReplicaSets = []string{"Deployment", "Rollout"}
+	revisionLabels     = map[string]string{
+		"Deployment": appsv1.DefaultDeploymentUniqueLabelKey, "Rollout": "rollouts-pod-template-hash",
+		"StatefulSet": appsv1.ControllerRevisionHashLabelKey, "DaemonSet": appsv1.ControllerRevisionHashLabelKey,
+	}
+)
+
+// An Index groups a cluster's pods by workload.
+type Index struct {
+	situation *situation.Situation
+	objects   map[Key]metav1.Object
+	pods      map[Key][]*preemption.Pod
+	keys      []Key // of the workloads with pods, in the order of the input
+	// partial marks workloads with pods that take no part, which must not be created again.
+	partial map[Key]bool
+}
+
+// NewIndex indexes the situation as it is now.
+func NewIndex(s *situation.Situation) *Index {
+	x := &Index{situation: s, objects: map[Key]metav1.Object{}, pods: map[Key][]*preemption.Pod{}, partial: map[Key]bool{}}
+	c := s.Contents
+	addObjects(x, "Deployment", c.Deployments)
+	addObjects(x, "ReplicaSet", c.ReplicaSets)
+	addObjects(x, "StatefulSet", c.StatefulSets)
+	addObjects(x, "DaemonSet", c.DaemonSets)
+	addObjects(x, "Job", c.Jobs)
+	for _, p := range s.Cluster.State().Pods {
+		switch key := x.KeyOf(p); {
+		case key.Kind == "Pod":
+		case p.NodeName == "" && s.NotTried(p) != "":
+			x.partial[key] = true
+		default:
+			if x.pods[key] == nil {
+				x.keys = append(x.keys, key)
+			}
+			x.pods[key] = append(x.pods[key], p)
+		}
+	}
+	for _, p := range c.Cluster.Pods {
+		if o := metav1.GetControllerOfNoCopy(p); o != nil && !kube.Finished(p) && s.Cluster.Pod(p.Namespace, p.Name) == nil {
+			x.partial[x.resolve(keyOf(p.Namespace, o.Kind, o.Name), p.Labels)] = true
+		}
+	}
+	return x
+}
+
+func keyOf(namespace, kind, name string) Key {
+	return Key{namespace, preemption.Owner{Kind: kind, Name: name}}
+}
+
+func addObjects[P metav1.Object](x *Index, kind string, list []P) {
+	for _, o := range list {
+		x.objects[keyOf(o.GetNamespace(), kind, o.GetName())] = o
+	}
+}
+
+// KeyOf returns the pod's workload. A pod without a controller is its own, of kind Pod.
+func (x *Index) KeyOf(p *preemption.Pod) Key {
+	if p.Owner == (preemption.Owner{}) || situation.Static(p) {
+		return keyOf(p.Namespace, "Pod", p.Name)
+	}
+	return x.resolve(Key{p.Namespace, p.Owner}, p.Labels)
+}
+
+// resolve finds the owner of a ReplicaSet, by its name if the input lacks the object.
+func (x *Index) resolve(key Key, podLabels map[string]string) Key {
+	if key.Kind != "ReplicaSet" {
+		return key
+	}
+	if set := x.objects[key]; set != nil {
+		return controllerOf(set, key)
+	}
+	for _, kind := range throughReplicaSets {
+		if name, ok := strings.CutSuffix(key.Name, "-"+podLabels[revisionLabels[kind]]); ok {
+			return keyOf(key.Namespace, kind, name)
+		}
+	}
+	return key
+}
+
+func controllerOf(o metav1.Object, otherwise Key) Key {
+	if ref := metav1.GetControllerOfNoCopy(o); ref != nil {
+		return keyOf(o.GetNamespace(), ref.Kind, ref.Name)
+	}
+	return otherwise
+}
+
+// Owns reports whether the workload controls the pod, directly or not.
+func (x *Index) Owns(key Key, p *preemption.Pod) bool {
+	direct := Key{p.Namespace, p.Owner}
+	if o := x.objects[direct]; o != nil && controllerOf(o, direct) == key {
+		return true
+	}
+	return direct == key || x.KeyOf(p) == key
+}
+
+// Has reports whether the input has the workload's own object.
+func (x *Index) Has(key Key) bool { return x.objects[key] != nil }
+
+// stored returns the workload as the cluster has it, or nil.
+func (x *Index) stored(key Key) *dump.Workload {
+	if !x.Has(key) {
+		return nil
+	}
+	version := "apps/v1"
+	if key.Kind == "Job" {
+		version = "batch/v1"
+	}
+	return dump.WorkloadOf(version, key.Kind, x.objects[key])
+}

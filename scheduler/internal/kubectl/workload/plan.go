@@ -1,0 +1,238 @@
+package workload
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/simulate"
+)
+
+// A Plan is the cluster's controllers after a manifest, if any, has been applied.
+type Plan struct {
+	*Index
+	// Applied are the manifest's workloads, Pods its bare pods.
+	Applied []*Applied
+	Pods    []*preemption.Pod
+	claimed map[Key]bool // existing workloads that Applied stands for
+}
+
+// An Applied workload comes from the manifest.
+type Applied struct {
+	*simulate.Workload
+	// Sample is one of its pods.
+	Sample *preemption.Pod
+}
+
+// NewPlan applies the situation's manifest. If more is positive it asks for that many more
+// pods of the manifest's only template instead. The changes apply to each new pod.
+func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Plan, error) {
+	p := &Plan{Index: NewIndex(s), claimed: map[Key]bool{}}
+	if s.Manifest == nil {
+		return p, nil
+	}
+	all := s.Manifest.Workloads
+	if more > 0 && (len(all) > 1 || len(all[0].Templates) > 1 || all[0].Kind == "DaemonSet") {
+		return nil, errors.New("counting replicas needs a manifest with exactly one pod template, and not a DaemonSet's: pass that workload alone")
+	}
+	for _, w := range all {
+		for _, spec := range w.Templates {
+			t := &template{Template: spec, situation: s, of: w, changes: changes}
+			var err error
+			switch {
+			case w.Kind == "Pod":
+				err = p.addPod(t, more)
+			case more > 0:
+				err = p.addMore(t, more)
+			default:
+				err = p.apply(t)
+			}
+			if err != nil {
+				return nil, err
+			}
+			if p.Replicas() > dump.MaxReplicas {
+				return nil, fmt.Errorf("the manifest has more replicas in all than the limit of %d", dump.MaxReplicas)
+			}
+		}
+	}
+	if len(all) == 1 && p.Replicas() == 0 && len(p.Applied[0].Members) == 0 && all[0].Kind != "DaemonSet" {
+		return nil, fmt.Errorf("%s has no replicas, or is suspended or finished: give --replicas N", all[0])
+	}
+	return p, p.updateBudgets()
+}
+
+// Replicas counts the pods that the manifest wants.
+func (p *Plan) Replicas() int {
+	n := len(p.Pods)
+	for _, a := range p.Applied {
+		n += a.Replicas
+	}
+	return n
+}
+
+// Sample returns a pod of a manifest with one template.
+func (p *Plan) Sample() *preemption.Pod {
+	if len(p.Pods) > 0 {
+		return p.Pods[0]
+	}
+	return p.Applied[0].Sample
+}
+
+// Series returns n pods like the sample. Those of a StatefulSet have their own claims.
+func (p *Plan) Series(n int) (pods []*preemption.Pod, err error) {
+	pods = Copies(p.situation, p.Sample(), n)
+	if len(p.Applied) == 0 || len(p.Applied[0].Slots) == 0 {
+		return pods, nil
+	}
+	w := p.Applied[0]
+	for i := 0; i < n && err == nil; i++ {
+		pods[i], err = w.NewPod(fmt.Sprintf("%s-%d", w.Owner.Name, ordinal(w.Slots[0])+i), "")
+	}
+	return pods, err
+}
+
+// Others returns the workloads that the manifest does not touch.
+func (p *Plan) Others() (list []*simulate.Workload) {
+	for _, key := range p.keys {
+		if !p.claimed[key] {
+			list = append(list, p.existing(key))
+		}
+	}
+	return list
+}
+
+func (p *Plan) addPod(t *template, copies int) error {
+	name := t.of.Name
+	if t.of.Generated {
+		name += "-new"
+	}
+	pod, err := t.newPod(name, "")
+	if err != nil {
+		return err
+	}
+	s := p.situation
+	switch have := s.Cluster.Pod(pod.Namespace, name); {
+	case copies > 1:
+		p.Pods = Copies(s, pod, copies)
+	case have != nil && have.NodeName != "" && len(s.Manifest.Workloads) > 1:
+		s.Note("pod %s exists and stays as it is", pod)
+	default:
+		for t.of.Generated && slices.ContainsFunc(p.Pods, func(x *preemption.Pod) bool { return x.Name == pod.Name }) {
+			pod.Name += strconv.Itoa(len(p.Pods))
+		}
+		p.Pods = append(p.Pods, pod)
+	}
+	return nil
+}
+
+// Copies returns n pods like one, numbered past the names that are taken.
+func Copies(s *situation.Situation, pod *preemption.Pod, n int) (pods []*preemption.Pod) {
+	for i := 1; len(pods) < n; i++ {
+		p := *pod
+		p.Name, p.UID, p.NominatedNode = fmt.Sprintf("%s-%d", strings.TrimSuffix(pod.Name, "-new"), i), "", ""
+		if s.Cluster.Pod(p.Namespace, p.Name) == nil {
+			pods = append(pods, &p)
+		}
+	}
+	return pods
+}
+
+// addMore adds pods beside those that the workload may have.
+func (p *Plan) addMore(t *template, n int) error {
+	t.Replicas = n
+	key := Key{t.of.Namespace, t.owner()}
+	w := controller(t, p.pods[key], func(pod *preemption.Pod) bool { return !t.resembles(pod) })
+	if len(w.Slots) > 0 && len(w.Members) > 0 {
+		w.Slots = ordinals(w, ordinal(slices.MaxFunc(append(p.existing(key).Slots, w.Members[0].Name), func(a, b string) int { return ordinal(a) - ordinal(b) }))+1)
+	}
+	w.Members = nil
+	return p.add(w)
+}
+
+func (p *Plan) add(w *simulate.Workload) error {
+	name := w.Owner.Name + "-new"
+	if w.Owner.Kind == "StatefulSet" && len(w.Slots) > 0 {
+		name = w.Slots[0]
+	}
+	sample, err := w.NewPod(name, "")
+	p.Applied = append(p.Applied, &Applied{w, sample})
+	return err
+}
+
+// apply creates, scales or rolls a workload.
+func (p *Plan) apply(t *template) error {
+	key := keyOf(t.of.Namespace, t.of.Kind, t.of.Name)
+	if t.of.Generated {
+		return p.add(controller(t, nil, nil))
+	}
+	if t.Role != "" {
+		return p.applyRole(t, key)
+	}
+	pods, before := p.pods[key], p.replacing(key)
+	replicas := before.Replicas + len(before.Slots)
+	outdated := func(pod *preemption.Pod) bool { return !t.resembles(pod) }
+	if stored := p.stored(key); stored != nil && stored.APIVersion == t.of.APIVersion {
+		merged, err := t.of.AppliedTo(stored)
+		if err != nil {
+			return err
+		}
+		t.of, t.Template, replicas = merged, merged.Templates[0], stored.Templates[0].Replicas
+		changed := !equality.Semantic.DeepEqual(t.Pod, stored.Templates[0].Pod)
+		if changed && key.Kind == "Job" {
+			return fmt.Errorf("%s would be refused: it exists, and a Job's template cannot be changed; give it another name", stored)
+		}
+		outdated = func(pod *preemption.Pod) bool { return changed || p.outdated(t, pod) }
+	} else if len(pods) > 0 {
+		p.situation.Note("%s has pods but is not in the input: whether its template changes is judged by their images, resources, labels and constraints", t.of)
+		if !t.of.Scaled && key.Kind != "Job" {
+			t.Replicas = replicas
+		}
+	}
+	rolls := !slices.Contains([]string{"Job", "ReplicaSet", "ReplicationController"}, key.Kind)
+	w := controller(t, pods, func(pod *preemption.Pod) bool { return rolls && (len(t.changes) > 0 || outdated(pod)) })
+	w.Update.Rescaled, p.claimed[key] = replicas != w.Replicas, true
+	if len(pods) > 0 {
+		p.noteChange(t, w, replicas)
+	}
+	return p.add(w)
+}
+
+func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
+	var changes []string
+	if replicas != w.Replicas {
+		changes = append(changes, fmt.Sprintf("scaled from %d to %d", replicas, w.Replicas))
+	}
+	if slices.ContainsFunc(w.Members, func(m simulate.Member) bool { return m.Outdated }) {
+		changes = append(changes, "updated")
+		if _, custom := t.of.Object.(*metav1.PartialObjectMetadata); custom {
+			p.situation.Note("the update strategy of %s is not modelled: it is rolled like a default Deployment", t.of)
+		}
+	}
+	p.situation.Note("%s exists and is %s, as by kubectl apply; --replicas N asks about N more pods", t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"))
+}
+
+// applyRole adds the pods that one role of a custom workload lacks.
+func (p *Plan) applyRole(t *template, key Key) error {
+	for _, other := range p.keys {
+		for _, pod := range p.pods[other] {
+			if other != key && (other.Namespace != key.Namespace || pod.Labels[t.of.NameLabel] != key.Name) {
+				continue
+			}
+			p.situation.Note("%s exists: pods that match its templates are kept and the missing ones added; what its controller deletes is not modelled", t.of)
+			if own := keyOf(pod.Namespace, "Pod", pod.Name); t.Replicas > 0 && !p.claimed[own] && t.resembles(pod) {
+				p.claimed[own] = true
+				t.Replicas--
+			}
+		}
+	}
+	return p.add(controller(t, nil, nil))
+}
