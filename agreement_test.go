@@ -14,6 +14,7 @@ import (
 // ask much more, and hold answers against definitions; this is the share of the root's own
 // tests.
 func TestAllWaysAgree(t *testing.T) {
+	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	for seed := range uint64(300) {
 		w := world.New(world.Seeded(seed, 31))
@@ -57,11 +58,9 @@ func (a asked) wrong(what string, got, want any) {
 // they do. The preemptor fits on the nodes that it fits on, and goes to the first of them.
 func (a asked) decisions(outcomes map[preemption.Outcome]int) bool {
 	a.Helper()
-	twin := *a.evaluator
-	twin.Compare = preemption.CompareImportance // a caller's order is not for the engine
 	r, err := a.evaluator.Preempt(a.Context(), a.cluster, a.preemptor)
 	want := world.Decision(r, err)
-	slow, errSlow := twin.Preempt(a.Context(), a.cluster, a.preemptor)
+	slow, errSlow := preemption.PreemptSlow(a.evaluator, a.cluster, a.preemptor)
 	if got := world.Decision(slow, errSlow); got != want {
 		a.wrong("the functions", got, want)
 	}
@@ -146,6 +145,7 @@ func (a asked) fitting(c *preemption.Cluster) (names []string) {
 
 // So they do where a search for the best victims ends before it has gone through all.
 func TestAllWaysAgreeOnSearchesThatEnd(t *testing.T) {
+	t.Parallel()
 	inexact := 0
 	for seed := range uint64(6) {
 		state, p := world.Hard(rand.New(rand.NewPCG(seed, 33)), false)
@@ -161,9 +161,7 @@ func TestAllWaysAgreeOnSearchesThatEnd(t *testing.T) {
 			}
 
 			// The engine leaves such nodes to the functions, not the decision.
-			twin := *e
-			twin.Compare = preemption.CompareImportance
-			if slow, err := twin.Preempt(t.Context(), c, p); err != nil || r.FilterRuns >= slow.FilterRuns && e.Filters == nil {
+			if slow, err := preemption.PreemptSlow(e, c, p); err != nil || r.FilterRuns >= slow.FilterRuns && e.Filters == nil {
 				t.Errorf("seed %d: filters ran %d times, by the functions %d, %v", seed, r.FilterRuns, slow.FilterRuns, err)
 			}
 		}

@@ -34,7 +34,7 @@ func benchmarkCases(b *testing.B, decide func(*Evaluator, context.Context, *Clus
 		x.workload.nodes, x.workload.pods = 10_000, 50
 		b.Run(fmt.Sprintf("nodes=%d/pods=%d/%s", x.workload.nodes, x.workload.pods, x.name), func(b *testing.B) {
 			c := x.workload.cluster(benchSeed)
-			e := searching()
+			e := Evaluator{}
 			runtime.GC() // else what building leaves behind is collected during the decisions
 			b.ReportAllocs()
 			for b.Loop() {
@@ -45,11 +45,6 @@ func benchmarkCases(b *testing.B, decide func(*Evaluator, context.Context, *Clus
 		})
 	}
 }
-
-// searching returns an evaluator whose decisions are all made by a search. With the
-// filters left to the evaluator the same question asked again would be answered from
-// what the last search found.
-func searching() Evaluator { return Evaluator{Filters: DefaultFilters()} }
 
 func BenchmarkPreempt(b *testing.B)     { benchmarkCases(b, (*Evaluator).Preempt) }
 func BenchmarkPreemptTwin(b *testing.B) { benchmarkCases(b, (*Evaluator).preemptSlow) }
@@ -365,7 +360,7 @@ func BenchmarkNewResource(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		e := searching()
+		e := Evaluator{}
 		decide := func(c *Cluster) {
 			if _, err := e.Preempt(context.Background(), c, asking(4, 8)); err != nil {
 				b.Fatal(err)
@@ -566,7 +561,8 @@ func BenchmarkPreemptGroupGiven(b *testing.B) {
 	c := workload{nodes: 1000, pods: 30}.clusterOf(b, Release137)
 	g := benchGang(100)
 	var e Evaluator
-	emptied := &reducedView{c, &gangQuery{Evaluator: &e, cluster: c, gang: g}}
+	q := gangQueryOf(&e, c, g)
+	emptied := &gangView{c, q, c.nodes, true}
 	nodes, err := LeastAllocated(DefaultFilters()...)(context.Background(), emptied, g)
 	if err != nil {
 		b.Fatal(err)

@@ -2,6 +2,7 @@ package preemption
 
 import (
 	"cmp"
+	"context"
 
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
@@ -69,8 +70,14 @@ func DefaultOrders() []Order {
 // pickOneNodeForPreemption of kube-scheduler, which leaves the last tie to map
 // order.
 func PickOneNode(candidates []*Candidate, orders ...Order) (best *Candidate, decidedBy int) {
+	best, decidedBy, _ = pickOneNode(context.Background(), candidates, orders)
+	return best, decidedBy
+}
+
+// pickOneNode is PickOneNode that stops when the context is done: a custom order may be slow.
+func pickOneNode(ctx context.Context, candidates []*Candidate, orders []Order) (*Candidate, int, error) {
 	if len(candidates) == 0 {
-		return nil, -1
+		return nil, -1, nil
 	}
 	left := make([]int, len(candidates))
 	for i := range left {
@@ -95,6 +102,9 @@ func PickOneNode(candidates []*Candidate, orders ...Order) (best *Candidate, dec
 		ready(k)
 		equals := left[:1] // the best so far, written behind what has been read
 		for _, i := range left[1:] {
+			if ctx.Err() != nil {
+				return nil, -1, context.Cause(ctx)
+			}
 			switch d := compare(k, i, equals[0]); {
 			case d < 0:
 				equals = append(equals[:0], i)
@@ -103,11 +113,11 @@ func PickOneNode(candidates []*Candidate, orders ...Order) (best *Candidate, dec
 			}
 		}
 		if len(equals) == 1 && len(left) > 1 {
-			return candidates[equals[0]], k
+			return candidates[equals[0]], k, nil
 		}
 		left = equals
 	}
-	return candidates[left[0]], -1
+	return candidates[left[0]], -1, nil
 }
 
 // Functions of their own, so that criteria can tell the built-in orders.

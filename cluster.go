@@ -57,8 +57,7 @@ type Cluster struct {
 	budgets budgetIndex
 	covers  coverSets
 
-	engine  *engine
-	fetched int // means nothing: what fetch reads has to go somewhere
+	engine *engine
 }
 
 // nodeSlot is what the cluster keeps for a node.
@@ -120,6 +119,16 @@ type victimRoom struct {
 	pods  []*Pod
 	on    []*Node
 }
+
+// borrowRoom returns a room that no other query uses until returnRoom.
+func (c *Cluster) borrowRoom() *victimRoom {
+	if room, ok := c.engine.lazy.rooms.Get().(*victimRoom); ok {
+		return room
+	}
+	return new(victimRoom)
+}
+
+func (c *Cluster) returnRoom(room *victimRoom) { c.engine.lazy.rooms.Put(room) }
 
 // victimsIn is victimsOn in memory given, which its next call overwrites.
 func (c *Cluster) victimsIn(room *victimRoom, s *nodeSlot) []*Victim {

@@ -209,6 +209,6 @@ func (e *engine) clone(c *Cluster) *engine {
 		k.units[u.index] = u
 	}
 	k.table = e.table.Clone(k.comparison())
-	e.refusals.CloneTo(&k.refusals)
+	e.lazy.refusals.CloneTo(&k.lazy.refusals)
 	return k
 }

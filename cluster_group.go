@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"example.com/preemption/internal/score"
@@ -26,29 +25,13 @@ type groupUnit struct {
 
 	// The victim is made when the first query asks for it after a change: members may
 	// come and go by the hundred in between. It is never modified: results hold it.
-	made   atomic.Pointer[Victim]
-	making sync.Mutex
+	made atomic.Pointer[Victim]
 }
 
 // A unitShare is how many members run on a node.
 type unitShare struct {
 	slot *nodeSlot
 	pods int
-}
-
-// victimIn returns a unit as a victim.
-func (c *Cluster) victimIn(u *groupUnit) *Victim {
-	if v := u.made.Load(); v != nil {
-		return v
-	}
-	u.making.Lock()
-	defer u.making.Unlock()
-	if v := u.made.Load(); v != nil {
-		return v
-	}
-	v := c.makeVictim(u)
-	u.made.Store(v)
-	return v
 }
 
 func (c *Cluster) makeVictim(u *groupUnit) *Victim {

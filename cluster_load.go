@@ -107,24 +107,13 @@ func (l *loading) note(err error) {
 	}
 }
 
-// enterPods enters the pods, some at a time, so that what the index has to read for
-// their names is fetched together.
+// enterPods enters the pods in their order.
 func (l *loading) enterPods(pods []*Pod) {
-	var keys [64]index.Key
-	for from := 0; from < len(pods); from += len(keys) {
-		some := pods[from:min(from+len(keys), len(pods))]
-		for i, p := range some {
-			if p != nil {
-				keys[i] = l.pods.names.Key(p.Namespace, p.Name)
-			}
-		}
-		l.pods.names.Fetch(keys[:len(some)])
-		for i, p := range some {
-			if p == nil {
-				l.note(at("pod", from+i, true, nil))
-			} else if err := l.enterPod(p, keys[i]); err != nil {
-				l.note(err)
-			}
+	for i, p := range pods {
+		if p == nil {
+			l.note(at("pod", i, true, nil))
+		} else if err := l.enterPod(p, l.pods.names.Key(p.Namespace, p.Name)); err != nil {
+			l.note(err)
 		}
 	}
 }

@@ -17,7 +17,6 @@ func (c *Cluster) AddPod(p *Pod) error {
 		return validatePod(p)
 	}
 	c.ready()
-	c.fetch(p)
 
 	// Names are looked up first: the map of requests is the last that memory sends.
 	key := c.pods.names.Key(p.Namespace, p.Name)
@@ -45,30 +44,6 @@ type arrival struct {
 
 func (c *Cluster) arrivalOf(p *Pod, nominated string) arrival {
 	return arrival{p, nominatedTo(p, nominated), c.byName[cmp.Or(p.NodeName, nominated)], c.engine.known(p)}
-}
-
-// fetch has memory send what is read first of a pod that comes. It lies in several places,
-// which are asked for at the same time.
-func (c *Cluster) fetch(p *Pod) {
-	sum := len(p.Requests) + len(p.Labels) + len(p.Group) + len(p.HostPorts) + len(p.NominatedNode)
-	for _, s := range [...]string{p.Namespace, p.Name, p.NodeName} {
-		if s != "" {
-			sum += int(s[0])
-		}
-	}
-	c.fetched = sum
-}
-
-// fetchHome does so for what a pod that goes is looked for in: the pods on its node, and the
-// engine's row, whose number is known without a look at the node.
-func (c *Cluster) fetchHome(s *nodeSlot, row int32) {
-	const perLine = 8 // pointers that memory sends at once
-	for i, pods := 0, s.pods; i < len(pods); i += perLine {
-		if pods[i] == nil {
-			c.fetched++
-		}
-	}
-	c.engine.table.Fetch(int(row))
 }
 
 // UpdatePod replaces the pod of the same namespace and name. A pod that stays on
@@ -139,7 +114,6 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 			return nil
 		}
 	}
-	c.fetch(p)
 	was := c.moveOut(id)
 	if err := c.moveIn(id, c.arrivalOf(p, nominated), place); err != nil {
 		// What was there fitted before and fits again.
@@ -217,7 +191,6 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 	case p.NodeName != "":
 		c.pods.at(id).home = home.number
 		home.pods = insert(home.pods, place, p)
-		c.engine.table.Fetch(home.index)
 		if len(p.HostPorts) > 0 {
 			home.ports++
 		}
@@ -239,7 +212,6 @@ func (c *Cluster) moveOut(id int32) (place int) {
 	e := c.pods.at(id)
 	p := e.pod
 	if s := c.home(e); s != nil {
-		c.fetchHome(s, c.rows[e.home])
 		c.covers.leave(e.cover, e.home)
 		if requests, all := c.takeOut(id); all {
 			for _, amount := range requests {

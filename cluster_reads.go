@@ -48,11 +48,8 @@ func (c *Cluster) overdrawn(v *Victim) bool {
 // couplesNodes reports whether victims below a priority that are on different
 // nodes depend on each other, by a group or by a budget that could run out.
 func (c *Cluster) couplesNodes(priority int32) bool {
-	for _, u := range c.inUnits() {
-		v := c.victimIn(u)
-		if v.Priority < priority && slices.ContainsFunc(v.Nodes, func(n *Node) bool { return n != v.Nodes[0] }) {
-			return true
-		}
+	if slices.ContainsFunc(c.engine.units, func(u *groupUnit) bool { return u != nil && u.tally.Rank() < priority && len(u.shares) > 1 }) {
+		return true
 	}
 	under := make(map[*budgetEntry]int)
 	for i := range c.covers.sets {

@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"sync"
 
 	"example.com/preemption/internal/columnar"
 )
 
 // maxDimensions bounds how many resources the engine keeps in its columns, the
 // number of pods included: each costs four bytes a pod, mostly. A preemptor that
-// requests a resource beyond them, which pods request too, takes the slow path.
+// requests a resource beyond them, which pods request too, has it checked by dry runs.
 const maxDimensions = columnar.MaxDimensions
 
 // engine keeps the columnar state of a cluster. It is told of every change.
@@ -30,12 +29,11 @@ type engine struct {
 	// uses counts, by dimension, the bound and nominated pods that request some of it. One
 	// that none requests any more may be given to another resource. Others lists those of
 	// resources that have none.
-	uses     []int
-	others   map[string]idSet
-	units    []*groupUnit // by index in the table; nil: unused
-	unused   []int32      // places in units whose unit is gone
-	refusals columnar.Refusals
-	pool     sync.Pool // of *fastSearch, which queries may borrow at the same time
+	uses   []int
+	others map[string]idSet
+	units  []*groupUnit // by index in the table; nil: unused
+	unused []int32      // places in units whose unit is gone
+	lazy   lazyState
 	// buffer is for one pod's amounts: updates come one at a time.
 	buffer [maxDimensions]int64
 }
@@ -141,8 +139,7 @@ func (e *engine) vector(r Resources, seats int64) []int64 {
 }
 
 // requests lays a pod's requests out by dimension, without its seat. What has no
-// dimension is left out: a preemptor that requests it takes the slow path, so no search
-// misses it.
+// dimension is left out: dry runs check it for a preemptor that requests it.
 func (e *engine) requests(p *Pod) []int64 {
 	v, _ := e.read(p)
 	return v
@@ -171,8 +168,8 @@ func (e *engine) known(p *Pod) []int64 {
 }
 
 // demandsOf lays a pod's requests out by dimension: what fewer pods request, which may
-// rule out more nodes, first, seats last. What no pod requests is set apart. It reports
-// false if some pods request it, but it is no dimension.
+// rule out more nodes, first, seats last. What has no dimension in use is set apart.
+// It reports false if pods request any of that: then arithmetic is not the whole fit test.
 func (e *engine) demandsOf(p *Pod, demands []columnar.Demand, beyond []demand) ([]columnar.Demand, []demand, bool) {
 	known := 0 // by the dimensions' names: a map's order would show in a search's work
 	for d, name := range e.names {
@@ -192,16 +189,15 @@ func (e *engine) demandsOf(p *Pod, demands []columnar.Demand, beyond []demand) (
 	if known == len(p.Requests) {
 		return demands, beyond, true
 	}
+	complete := true
 	for name, amount := range p.Requests {
 		if e.dimension(name) > 0 || amount == 0 || name == PodCount {
 			continue
 		}
-		if len(e.others[name]) > 0 {
-			return demands, beyond, false
-		}
+		complete = complete && len(e.others[name]) == 0
 		beyond = append(beyond, demand{name, amount})
 	}
-	return demands, beyond, true
+	return demands, beyond, complete
 }
 
 // comparison orders residents as CompareImportance orders victims; of equals the

@@ -224,12 +224,12 @@ func TestDimensionsAreGivenBack(t *testing.T) {
 		must(c.AddPod(gpu(fmt.Sprint(i), n)))
 	}
 	preemptor := &Pod{Name: "high", UID: "high", Priority: math.MaxInt32, Requests: Resources{"gpu": 3, CPU: 100}}
-	check := func(engine bool) {
+	check := func(arithmetic bool) {
 		t.Helper()
 		e := &Evaluator{}
 		fast, ok := e.preemptFast(context.Background(), c, preemptor)
-		if ok != engine {
-			t.Fatalf("decided by the engine: %t, want %t", ok, engine)
+		if !ok || (fast.FilterRuns == 0) != arithmetic {
+			t.Fatalf("decided by the engine: %t, with %+v; want it by arithmetic alone: %t", ok, fast, arithmetic)
 		}
 		slow, err := e.preemptSlow(context.Background(), c, preemptor)
 		must(err)

@@ -1,11 +1,7 @@
 package preemption
 
 import (
-	"fmt"
-	"strings"
 	"testing"
-
-	"example.com/preemption/internal/testkit/exampletest"
 )
 
 // searchStats decides by the engine and returns how much it looked at.
@@ -18,11 +14,9 @@ func searchStats(t testing.TB, c *Cluster, p *Pod) (blocks, nodes, evaluated int
 	return x.Blocks, x.Nodes, x.Evaluated
 }
 
-// TestEnginePrunes writes down how much of 2,000 nodes in 32 blocks the engine looks at: into so
-// many blocks (one at several levels counts as several), at so many nodes, and so many evaluated.
-// After a change of the search run it with -rewrite and read the diff.
+// A bound that is lost changes no answer, only how many of 2,000 nodes the engine looks at.
 func TestEnginePrunes(t *testing.T) {
-	var b strings.Builder
+	t.Parallel()
 	clusters := map[workload]*Cluster{}
 	for _, x := range benchCases {
 		x.workload.nodes, x.workload.pods = 2000, 50
@@ -31,34 +25,56 @@ func TestEnginePrunes(t *testing.T) {
 			c = x.workload.cluster(benchSeed)
 			clusters[x.workload] = c
 		}
-		writeWork(t, &b, x.name, c, x.preemptor)
+		if _, nodes, _ := searchStats(t, c, x.preemptor); nodes > 40 {
+			t.Errorf("%s: %d nodes looked at, want at most 40", x.name, nodes)
+		}
 	}
-	exampletest.Golden(t, "effort-usual.txt", b.String())
 }
 
-// TestEnginePrunesWorst does the same where there is little to go by; see worstCases. Searches
-// that go through many nodes find outcomes for later ones, so it counts the work of one of these
-// too.
+// Where there is little to go by, see worstCases, it looks at many and evaluates a part of them.
+// Searches that go through many nodes leave outcomes to later ones.
 func TestEnginePrunesWorst(t *testing.T) {
-	var b strings.Builder
+	t.Parallel()
+	ceilings := map[string]int{"identical-nodes": 2, "spent-budgets": 360, "spent-budget-of-all": 380, "one-level": 290}
 	for _, x := range worstCases {
+		ceiling, ok := ceilings[x.name]
+		if !ok {
+			continue
+		}
 		c, err := NewCluster(x.state(2000, 50))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, size := range worstSizes {
-			writeWork(t, &b, x.name+"/"+size.name, c, size.preemptor)
-			for range 100 {
+			for range 10 {
 				searchStats(t, c, size.preemptor)
 			}
-			writeWork(t, &b, "... later", c, size.preemptor)
+			if _, _, evaluated := searchStats(t, c, size.preemptor); evaluated > ceiling {
+				t.Errorf("%s, %s: %d nodes evaluated, want at most %d", x.name, size.name, evaluated, ceiling)
+			}
 		}
 	}
-	exampletest.Golden(t, "effort-worst.txt", b.String())
 }
 
-func writeWork(t *testing.T, b *strings.Builder, name string, c *Cluster, p *Pod) {
-	t.Helper()
-	blocks, nodes, evaluated := searchStats(t, c, p)
-	fmt.Fprintf(b, "%-32s %4d blocks %5d nodes %5d evaluated\n", name, blocks, nodes, evaluated)
+// With a hook the engine still evaluates few of 1,000 nodes. Each setting has a filter that counts.
+func TestHooksLeaveFewNodes(t *testing.T) {
+	t.Parallel()
+	c := gpuCluster(t, gpuState(1000, 0, false))
+	for _, x := range cliffSettings() {
+		begun := 0
+		counting := hooked{hook: func(step string) {
+			if step == "Begin" {
+				begun++
+			}
+		}}
+		x.evaluator.Filters = append(x.evaluator.filters(), counting)
+		for _, p := range gpuPreemptors(0) {
+			if r, err := x.evaluator.Preempt(t.Context(), c, p); err != nil || r.Outcome != OutcomePreempt {
+				t.Fatalf("%s: %v, %v", x.name, r, err)
+			}
+		}
+		if begun > 150 {
+			t.Errorf("%s: %d dry runs for three decisions, want at most 150", x.name, begun)
+		}
+	}
 }

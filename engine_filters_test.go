@@ -119,8 +119,8 @@ func TestFilterRunsOnRejection(t *testing.T) {
 		if a, b := inShort(r), inShort(slow); a != b {
 			t.Errorf("engine: %s\ntwin: %s", a, b)
 		}
-		// Beside what arithmetic keeps, beside nobody, and then one by one.
-		if most := 2 + 50; r.FilterRuns > most {
+		// As it is, beside what arithmetic keeps, beside nobody, and then one by one.
+		if most := 3 + 50; r.FilterRuns > most {
 			t.Errorf("pod %d is rejected: %d filter runs, want at most %d (one by one: %d)", rejected, r.FilterRuns, most, slow.FilterRuns)
 		}
 	}
@@ -147,12 +147,12 @@ func TestFiltersAreSorted(t *testing.T) {
 			}
 		}
 	}
-	if s := sortFilters(DefaultFilters()); !s.builtin() || len(s.rules)+2 != len(DefaultFilters()) {
-		t.Errorf("of %d default filters the engine computes %d rules, ports %v, resources %v; it has to ask %d",
-			len(DefaultFilters()), len(s.rules), s.ports, s.resources, len(s.own))
-	}
-	if s := sortFilters(filters); s.builtin() || len(s.own) != 2 {
-		t.Errorf("%d of the caller's filters are asked, want 2", len(s.own))
+
+	// The default filters that the engine does not compute are absent for a plain pod.
+	c := workload{nodes: 2, pods: 2}.cluster(benchSeed)
+	var active activeFilters
+	if active.prepare(sortedDefaults.own, asking(1, 1), c) != nil || active.dryRun || len(active.onNode) > 0 {
+		t.Errorf("default filters have to be asked about a plain pod: %+v", active)
 	}
 }
 

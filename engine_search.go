@@ -2,36 +2,27 @@ package preemption
 
 import (
 	"context"
-	"maps"
-	"slices"
 
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/columnar"
-	"example.com/preemption/internal/score"
 )
 
-// preemptFast decides by the engine, which changes no answer: twins in the tests decide by
-// both, and compare. It reports false where the engine cannot
-// vouch for the answer, which evaluate then has to find. That is so
+// preemptFast decides by the engine, with the answer of Examine. It reports false where every
+// node has to be evaluated:
 //
-//   - with Accept, Compare, Sampling or Extenders, or with Orders other than the
-//     built-in ones, whose meaning the engine does not know;
-//   - with a caller's filters that take dry runs, if the policy or the orders
-//     are not kube-scheduler's;
+//   - with Sampling, an interested extender, or a custom order first;
 //   - with Filters that do not contain NodeResources;
-//   - if the preemptor requests a resource beyond the engine's dimensions;
-//   - if a caller's filter fails, or if no node can be cleared and on one nothing
-//     would have to go: which errors count then, only a look at every node tells.
+//   - if a filter fails, or if there is no candidate and on some node nothing would have to be
+//     evicted: which errors count then, only a look at every node tells;
+//   - if the context is done, which that path reports.
 func (e *Evaluator) preemptFast(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, bool) {
-	policy, ok := e.policy()
-	if !ok || e.Accept != nil || e.Compare != nil || e.Sampling != nil || len(e.Extenders) > 0 {
+	if e.Sampling != nil || e.extended(preemptor) {
 		return nil, false
 	}
 	f := c.engine.borrow()
 	defer c.engine.giveBack(f)
-	f.query = query{Evaluator: e, cluster: c, preemptor: preemptor}
-	f.ctx, f.search.Policy = ctx, policy
-	if !f.aim() || f.search.Judge != nil && !policy.IsZero() {
+	f.query, f.ctx = query{Evaluator: e, cluster: c, preemptor: preemptor}, ctx
+	if !f.aim() || !f.followHooks() {
 		return nil, false
 	}
 	r := f.answer()
@@ -47,7 +38,7 @@ func (e *Evaluator) preemptFast(ctx context.Context, c *Cluster, preemptor *Pod)
 //
 // It stands between the table, which knows numbers alone, and the caller, whose filters
 // and pods only it knows: the table calls back where arithmetic leaves something open
-// (open, blocked, spares, ownFilters), mostly for the few nodes that may be the best.
+// (open, blocked, spares, decide), mostly for the few nodes that may be the best.
 //
 // Invariant: failed ends the decision without an answer, whatever was found before. A
 // callback has no way to return an error, so it says that nothing is possible and leaves
@@ -57,27 +48,27 @@ type fastSearch struct {
 	ctx    context.Context
 	sorted *sortedFilters // those by default, or what is given
 	given  sortedFilters
-	// beyond are requested resources that no pod requests: no eviction changes what
-	// a node has of them.
-	beyond     []demand
+	active activeFilters
+	// beyond are requested resources without a dimension. A node that has less in all is out.
+	beyond []demand
+	// dryRuns says that arithmetic is not the whole fit test: an active filter needs dry runs, or
+	// pods request a resource of beyond.
+	dryRuns    bool
 	ports      []HostPort
-	statuses   []knownStatus  // what the caller knows of each node; empty without Statuses
-	ownOnNode  []nodeStatuser // the caller's filters that look at the node alone
-	own        ownFilters     // the caller's others
+	statuses   []knownStatus // what the caller knows of each node; empty without Statuses
 	failed     bool
 	err        error // what failed last
 	filterRuns int
 	fitNode    int // a node that takes the preemptor, -1 while none is known
 
-	// What the last preemptor asked of nodes, and how many kinds there were so far.
-	kinds       int64
-	tolerations []Toleration
-	selector    map[string]string
-
 	search  columnar.Query
 	scratch columnar.Scratch
 	refs    []int32
-	inexact bool // there may be better victims on a node than were found
+	inexact bool             // there may be better victims on a node than were found
+	idle    bool             // on a node that decide evaluated nothing has to be evicted
+	leading []best.Criterion // the built-in orders that Orders begins with
+	leaders []*Candidate     // the best by these that decide has found
+	shown   victimSlab
 
 	// What the search calls back, bound once.
 	itself  func(id int32) bool
@@ -94,20 +85,19 @@ const unknownStatus knownStatus = 255
 
 // borrow returns a search that nobody else uses: queries may run at the same time.
 func (e *engine) borrow() *fastSearch {
-	if f, ok := e.pool.Get().(*fastSearch); ok {
+	if f, ok := e.lazy.searches.Get().(*fastSearch); ok {
 		return f
 	}
-	f := &fastSearch{kinds: 1} // of those without tolerations and selector
-	f.search.Hard, f.itself = f.selectHard, f.self
+	f := &fastSearch{}
+	f.search.Decide, f.itself = f.decideOn, f.self
 	f.tried, f.opened, f.blocks, f.sparing = f.tryFit, f.open, f.blocked, f.spares
-	f.own.search = f
 	return f
 }
 
 // giveBack takes a search back.
 func (e *engine) giveBack(f *fastSearch) {
 	f.forget()
-	e.pool.Put(f)
+	e.lazy.searches.Put(f)
 }
 
 // forget leaves a search without what belongs to its caller.
@@ -115,86 +105,35 @@ func (f *fastSearch) forget() {
 	f.query, f.ctx, f.ports, f.sorted, f.err = query{}, nil, nil, nil, nil
 	f.given.reset()
 	clear(f.beyond)
-	clear(f.ownOnNode)
-	f.own.forget()
+	f.active.reset()
+	f.leaders, f.shown = nil, nil
 }
 
 // aim readies the search for its preemptor. It reports false if the engine does
 // not apply.
 func (f *fastSearch) aim() bool {
 	f.failed, f.err, f.filterRuns, f.fitNode, f.statuses, f.inexact = false, nil, 0, -1, f.statuses[:0], false
+	f.idle = false
 	if f.sorted = &sortedDefaults; f.Filters != nil {
 		f.sorted = &f.given
 		f.given.add(f.Filters)
 	}
-	if !f.sorted.resources {
+	if !f.sorted.resources || f.active.prepare(f.sorted.own, f.preemptor, f.cluster) != nil {
 		return false
 	}
 
 	// What arithmetic asks for.
-	var ok bool
+	var complete bool
 	f.search.Priority = f.preemptor.Priority
-	f.search.Demands, f.beyond, ok = f.cluster.engine.demandsOf(f.preemptor, f.search.Demands[:0], f.beyond[:0])
-	if !ok {
-		return false
-	}
-	f.search.Open, f.search.Self, f.search.Blocked, f.search.Spared, f.search.Judge = f.opened, nil, nil, nil, nil
+	f.search.Demands, f.beyond, complete = f.cluster.engine.demandsOf(f.preemptor, f.search.Demands[:0], f.beyond[:0])
+	f.dryRuns = f.active.dryRun || !complete
+	f.search.Open, f.search.Self, f.search.Blocked = f.opened, nil, nil
 	if f.cluster.mayBeNominee(f.preemptor) {
 		f.search.Self = f.itself // mostly it is not, which saves looking at all of them
 	}
-	f.search.Kind = f.kind()
 	f.recallRefusals()
 	if f.ports = nil; f.sorted.ports && len(f.preemptor.HostPorts) > 0 {
 		f.ports, f.search.Blocked = f.preemptor.HostPorts, f.blocks
-	}
-
-	// What the caller has to be asked.
-	if f.Eligible != nil {
-		f.search.Spared = f.sparing
-	}
-	if f.ownOnNode = f.ownOnNode[:0]; len(f.sorted.own) > 0 {
-		if !f.prepareOwn() {
-			return false
-		}
-		if len(f.own.filters) > 0 {
-			f.search.Judge = &f.own
-		}
-	}
-	return true
-}
-
-// kind tells the search which preemptors are alike to it, numbers left aside: those of
-// one job. It returns zero for one that may be like no other, since its caller has a
-// say on nodes, or it may be nominated. Of ports and spared pods the search knows.
-func (f *fastSearch) kind() int64 {
-	p := f.preemptor
-	if f.Filters != nil || f.Statuses != nil || len(f.beyond) > 0 || f.search.Self != nil {
-		return 0
-	}
-	if !slices.Equal(f.tolerations, p.Tolerations) || !maps.Equal(f.selector, p.NodeSelector) {
-		f.kinds++
-		f.tolerations, f.selector = slices.Clone(p.Tolerations), maps.Clone(p.NodeSelector)
-	}
-	return f.kinds
-}
-
-// prepareOwn readies the caller's filters. Those that look at the node alone are
-// told from those that take dry runs.
-func (f *fastSearch) prepareOwn() bool {
-	f.own.reset()
-	for i, x := range f.sorted.own {
-		if x == nil {
-			return false // which is said where it is looked at in turn
-		}
-		p, err := x.Prepare(f.preemptor, f.cluster)
-		if err != nil {
-			return false
-		}
-		if n, ok := p.(nodeStatuser); ok {
-			f.ownOnNode = append(f.ownOnNode, n)
-		} else if p != nil {
-			f.own.enter(i, namedPrepared{x.Name(), p})
-		}
 	}
 	return true
 }
@@ -206,6 +145,9 @@ func (f *fastSearch) answer() *Result {
 	// tried first.
 	table := f.cluster.engine.table
 	asked := f.askStatuses()
+	if f.failed {
+		return nil
+	}
 	if s := f.nominatedTo(); (s == nil || !f.settledBy(s.index)) && !asked {
 		table.Fits(&f.search, &f.scratch, f.tried)
 	}
@@ -226,10 +168,14 @@ func (f *fastSearch) answer() *Result {
 	// then the composable functions know.
 	node, found := table.Search(&f.search, &f.scratch)
 	if node < 0 {
-		f.failed = f.failed || f.scratch.Stats.Idle > 0
+		f.failed = f.failed || f.idle || f.scratch.Stats.Idle > 0
 		return &Result{Outcome: OutcomeUnhelpful, Nomination: ClearNomination, Exact: f.exactly()}
 	}
-	r := f.cluster.preempt(f.preemptor, f.candidate(node, found))
+	k := f.winner(node, found)
+	if f.failed {
+		return nil
+	}
+	r := f.cluster.preempt(f.preemptor, k)
 	r.Exact = f.exactly()
 	return &r
 }
@@ -248,6 +194,10 @@ func (f *fastSearch) askStatuses() (all bool) {
 	}
 	all = true
 	for i, n := range f.cluster.nodes {
+		if f.stopped() {
+			f.statuses = f.statuses[:0]
+			return false
+		}
 		status, known := f.Statuses(n)
 		if !known {
 			f.statuses = append(f.statuses, unknownStatus)
@@ -286,8 +236,8 @@ func (f *fastSearch) status(i int) knownStatus {
 
 // tryFit takes note of the first node that takes the preemptor as it is.
 func (f *fastSearch) tryFit(i int) bool {
-	if f.fitNode >= 0 && f.fitNode < i {
-		return false // by what the caller knows
+	if f.stopped() || f.fitNode >= 0 && f.fitNode < i {
+		return false // the caller may know of an earlier node
 	}
 	if f.status(i) != unknownStatus {
 		return true
@@ -308,14 +258,27 @@ func (f *fastSearch) takes(i int) (bool, error) {
 	// What fails here does not end the search: it may be about a node that is never asked
 	// for again. Who asked decides.
 	s := f.cluster.slots[i]
-	takes := !f.refuses(s) && !f.clashes(s, func(*Pod) bool { return true }) && (f.search.Judge == nil || f.own.fitAsIs(s.node))
+	takes := !f.refuses(s) && !f.clashes(s, func(*Pod) bool { return true })
 	err := f.err
 	f.err, f.failed = nil, false
+	if takes && f.dryRuns {
+		var status Status
+		status, err = f.statusAsIs(s)
+		takes = status.Fits()
+	}
 	return takes && err == nil, err
 }
 
 // fail ends the search: the engine cannot vouch for an answer.
 func (f *fastSearch) fail(err error) { f.err, f.failed = err, true }
+
+// stopped reports whether the search has failed, which it has once the context is done.
+func (f *fastSearch) stopped() bool {
+	if err := f.ctx.Err(); err != nil {
+		f.fail(err)
+	}
+	return f.failed
+}
 
 // clashes reports whether a pod nominated to the node, or one of those bound to
 // it that stay, has a port that the preemptor wants.
@@ -342,7 +305,7 @@ func (f *fastSearch) clashes(s *nodeSlot, stays func(*Pod) bool) bool {
 // open reports whether clearing the node is worth a thought: no rule refuses it, and no
 // pod that may not go has a port that the preemptor wants.
 func (f *fastSearch) open(i int) bool {
-	if f.failed || f.status(i) == knownStatus(Unresolvable) {
+	if f.stopped() || f.status(i) == knownStatus(Unresolvable) {
 		return false
 	}
 	// A pod of a group goes with the group or not at all, so the group's rank says whether
@@ -376,13 +339,6 @@ func (f *fastSearch) blocked(node int, ref int32) bool {
 	return false
 }
 
-// spares reports whether Eligible spares a victim of lower priority.
-func (f *fastSearch) spares(node int, ref int32) bool {
-	f.refs = append(f.refs[:0], ref)
-	v := f.cluster.victims(f.cluster.nodes[node], f.refs)[0]
-	return !v.affected(func(n *Node) bool { return f.Eligible(f.preemptor, v, n) })
-}
-
 // recallRefusals begins with the nodes that are known to refuse the preemptor.
 func (f *fastSearch) recallRefusals() {
 	f.search.Refused = f.search.Refused[:0]
@@ -390,7 +346,7 @@ func (f *fastSearch) recallRefusals() {
 		if kept := f.sorted.rules[i].kept; kept != nil {
 			nodes, asked := f.cluster.nodes, kept.asked(f.preemptor)
 			refuses := func(i int) bool { return kept.refuses(asked, nodes[i]) }
-			f.search.Refused.Add(f.cluster.engine.refusals.Of(columnar.Question{Filter: kept, Asked: asked}, len(nodes), refuses))
+			f.search.Refused.Add(f.cluster.engine.lazy.refusals.Of(f.ctx, columnar.Question{Filter: kept, Asked: asked}, len(nodes), refuses))
 		}
 	}
 }
@@ -418,7 +374,7 @@ func (f *fastSearch) ruledOut(s *nodeSlot) bool {
 			return true
 		}
 	}
-	for _, x := range f.ownOnNode {
+	for _, x := range f.active.onNode {
 		f.filterRuns++
 		status, err := x.NodeStatus(s.node)
 		if err != nil {
@@ -454,51 +410,18 @@ func (f *fastSearch) statusAsIs(s *nodeSlot) (Status, error) {
 	return test.fits()
 }
 
-// beginOn returns a dry run of all filters. Few decisions need one, so the filters are
+// beginOn returns a dry run of all filters. Few decisions need one, so the built-in filters are
 // prepared when the first does.
 func (f *fastSearch) beginOn(s *nodeSlot) (DryRun, error) {
 	if f.prepared == nil {
-		prepared, err := prepare(f.query.filters(), f.preemptor, f.cluster)
-		if err != nil {
-			return nil, err
-		}
-		f.prepared = prepared
+		f.prepared = f.active.complete(f.filters(), f.preemptor, f.cluster)
+		f.ranked = anyOrder(f.prepared)
 	}
-	return f.prepared.Begin(s.node)
-}
-
-// selectHard selects the victims on a node whose search for the best had to end
-// early. It asks as Examine does, so that both find the same.
-func (f *fastSearch) selectHard(node int) (found score.Score, goes func(ref int32) bool, ok bool) {
-	slot := f.cluster.slots[node]
-	run, err := f.beginOn(slot)
+	run, err := f.prepared.Begin(s.node)
 	if err != nil {
-		f.fail(err)
-		return found, nil, false
+		return nil, &StepError{Step: "begin", Node: s.node.Name, Err: err}
 	}
-	s, err := f.selectOn(slot, run, nil, &f.filterRuns)
-	if err != nil {
-		f.fail(err)
-		return found, nil, false
-	}
-
-	// The search goes by residents, the selection by victims: the first pod tells which
-	// is which.
-	f.inexact = f.inexact || !s.Exact
-	k := Candidate{Victims: s.Victims, Violations: s.Violations}
-	goes = func(ref int32) bool {
-		first := f.cluster.victims(slot.node, []int32{ref})[0].Pods[0]
-		return slices.ContainsFunc(s.Victims, func(v *Victim) bool { return v.Pods[0] == first })
-	}
-	return k.score(), goes, len(s.Victims) > 0
-}
-
-// candidate puts together what it takes to clear the node, from what the search left of
-// its last best.
-func (f *fastSearch) candidate(node int, found score.Score) *Candidate {
-	c := f.cluster
-	f.refs = c.engine.table.Evicted(node, &f.scratch, f.refs[:0])
-	return &Candidate{Node: c.nodes[node], Victims: c.victims(c.nodes[node], f.refs), Violations: int(found.Violations)}
+	return run, nil
 }
 
 // victims makes victims of residents of a node. Plain pods share three pieces of
@@ -519,15 +442,4 @@ func (c *Cluster) victims(n *Node, refs []int32) []*Victim {
 		victims = append(victims, &plain[len(plain)-1])
 	}
 	return victims
-}
-
-// policy returns what the engine has to know of the evaluator's policies and orders.
-// ok is false if it cannot follow the orders.
-func (e *Evaluator) policy() (p columnar.Policy, ok bool) {
-	order, ok := criteria(e.Orders)
-	if !slices.Equal(order, best.Default) {
-		p.Order = order
-	}
-	p.Best, p.Exact, p.Respect = e.Victims == VictimsBest, e.Budgets == BudgetsExact, e.Budgets == BudgetsRespected
-	return p, ok
 }

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 // hooked is a monotone filter that gives one answer to every pod; the hook is
@@ -118,7 +120,7 @@ func TestEngineKeepsNothing(t *testing.T) {
 		runtime.AddCleanup(r.Victims[0], func(int) { gone.Add(1) }, 0)
 	}()
 	f := c.engine.borrow() // held across the collection, which empties the pool
-	if f.preemptor != nil || f.Evaluator != nil || f.cluster != nil || f.prepared != nil || f.ctx != nil || f.ports != nil || f.own.node != nil {
+	if f.preemptor != nil || f.Evaluator != nil || f.cluster != nil || f.prepared != nil || f.ctx != nil || f.ports != nil || f.leaders != nil {
 		t.Errorf("the search keeps %v", fmt.Sprint(f.preemptor, f.Evaluator, f.cluster != nil, f.prepared, f.ctx, f.ports))
 	}
 	for range 100 {
@@ -140,9 +142,10 @@ func inShort(r *Result) string {
 // A budget finds its pods among many of its namespace, whatever its selector was and
 // becomes, as looking at each pod by itself does.
 func TestBudgetsFindTheirPodsAmongMany(t *testing.T) {
+	t.Parallel()
 	r := rand.New(rand.NewPCG(7, 7))
 	for _, release := range []Release{ReleaseNewest, Release136} {
-		s := workload{nodes: 60, pods: 50}.state(1)
+		s := workload{nodes: size.Of(12, 60), pods: 50}.state(1)
 		s.Release = release
 		for i, p := range s.Pods {
 			p.Namespace = fmt.Sprint("ns-", r.IntN(2))
@@ -163,7 +166,7 @@ func TestBudgetsFindTheirPodsAmongMany(t *testing.T) {
 			{MatchExpressions: []Requirement{{"app", SelectorDoesNotExist, nil}}},
 			{MatchLabels: map[string]string{"app": "app-2"}, MatchExpressions: []Requirement{{"tier", SelectorNotIn, []string{"front"}}}},
 		}
-		for step := range 60 {
+		for step := range size.Of(30, 60) {
 			b := &PodDisruptionBudget{Namespace: fmt.Sprint("ns-", r.IntN(3)), Name: fmt.Sprint(r.IntN(3)), Allowed: int32(r.IntN(2)), Selector: selectors[r.IntN(len(selectors))]}
 			if r.IntN(3) == 0 {
 				for range 20 {
@@ -190,60 +193,6 @@ func TestBudgetsFindTheirPodsAmongMany(t *testing.T) {
 			if err := CheckEngine(c); err != nil {
 				t.Fatalf("%v, step %d: %v", release, step, err)
 			}
-		}
-	}
-}
-
-// Preemptors are of one kind if the engine may answer one as it did another: what a
-// caller's filters or statuses say may be different each time, and so may be what a
-// nominated pod stands for itself.
-func TestKinds(t *testing.T) {
-	c := workload{nodes: 2, pods: 2}.cluster(benchSeed)
-	e := &Evaluator{}
-	f := c.engine.borrow() // the same for all: numbers of kinds are its own
-	kind := func(e *Evaluator, change func(p *Pod)) int64 {
-		t.Helper()
-		p := asking(1, 1)
-		change(p)
-		if f.query = (query{Evaluator: e, cluster: c, preemptor: p}); !f.aim() {
-			t.Fatal("not for the engine")
-		}
-		return f.search.Kind
-	}
-	same := func(*Pod) {}
-	selecting := func(p *Pod) { p.NodeSelector = map[string]string{"zone": "a"} }
-	tolerating := func(p *Pod) { p.Tolerations = []Toleration{{Key: "spot", Operator: TolerationExists}} }
-	seen := map[int64]bool{}
-	for _, change := range []func(*Pod){same, selecting, tolerating} {
-		k := kind(e, change)
-		if again := kind(e, change); k == 0 || k != again || seen[k] {
-			t.Errorf("kind %d, then %d; before %v", k, again, seen)
-		}
-		seen[k] = true
-	}
-	for what, k := range map[string]int64{
-		"filters":               kind(&Evaluator{Filters: DefaultFilters()}, same),
-		"statuses":              kind(&Evaluator{Statuses: func(*Node) (Status, bool) { return Status{}, false }}, same),
-		"a resource of no pods": kind(e, func(p *Pod) { p.Requests = Resources{"gpu": 1} }),
-	} {
-		if k != 0 {
-			t.Errorf("%s: kind %d, want none", what, k)
-		}
-	}
-
-	// A pod is known by its UID, or by its name if one of the two has none.
-	for _, nominee := range []string{"", "a"} {
-		if err := c.Nominate(&Pod{Name: "nominee", UID: nominee}, c.nodes[0].Name); err != nil {
-			t.Fatal(err)
-		}
-		for _, uid := range []string{"", "a", "b"} {
-			want := nominee == "" || uid == "" || uid == nominee
-			if got := kind(e, func(p *Pod) { p.UID = uid }) == 0; got != want {
-				t.Errorf("%q may be nominee %q: %t", uid, nominee, got)
-			}
-		}
-		if err := c.RemovePod("", "nominee"); err != nil {
-			t.Fatal(err)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // addNode takes in a node, with the pods that were nominated to it while there was none.
 func (e *engine) addNode(s *nodeSlot) {
-	e.refusals.Follow(s.index, len(e.cluster.nodes))
+	e.lazy.refusals.Follow(s.index, len(e.cluster.nodes))
 	e.table.AddNode(e.vector(s.node.Allocatable, s.node.Allocatable[PodCount]))
 	for _, p := range e.cluster.nominated[s.node.Name] {
 		e.hold(s, e.cluster.pods.find(p.Namespace, p.Name), e.requests(p))
@@ -23,14 +23,14 @@ func (e *engine) addNode(s *nodeSlot) {
 
 // removeNode forgets an empty node. Those behind it move up, and so do their rows.
 func (e *engine) removeNode(s *nodeSlot) {
-	e.refusals.Forget()
+	e.lazy.refusals.Forget()
 	e.table.RemoveNode(s.index)
 }
 
 // resize follows a node that has changed. Of what it has to give the table adds the
 // difference, since it knows what is free and not what there was.
 func (e *engine) resize(s *nodeSlot, old, n *Node) {
-	e.refusals.Follow(s.index, len(e.cluster.nodes))
+	e.lazy.refusals.Follow(s.index, len(e.cluster.nodes))
 	delta := slices.Clone(e.vector(n.Allocatable, n.Allocatable[PodCount]))
 	for d, was := range e.vector(old.Allocatable, old.Allocatable[PodCount]) {
 		delta[d] -= was

@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
 // After any updates the engine keeps what it would compute from the objects of
 // the cluster: every row and its order, every plane, extreme and sum.
 func TestEngineTableAfterUpdates(t *testing.T) {
+	t.Parallel()
 	updates := 0
 	check := func(seed uint64, w *world.World, state preemption.ClusterState, changes int) {
 		c, err := preemption.NewCluster(state)
@@ -33,17 +35,17 @@ func TestEngineTableAfterUpdates(t *testing.T) {
 			}
 		}
 	}
-	for seed := range uint64(100) {
+	for seed := range uint64(size.Of(20, 100)) {
 		w := world.New(world.Seeded(seed, 11))
 		w.Extend = w.OneIn(3)
 		check(seed, w, w.State(preemption.Release(w.Choose(4))), 40)
 	}
-	for seed := range uint64(2) { // several blocks, more priorities than levels
+	for seed := range uint64(size.Of(1, 2)) { // several blocks, more priorities than levels
 		w := world.New(world.Seeded(seed, 12))
-		check(seed, w, w.ManyNodes(preemption.Release(w.Choose(4))), 15)
+		check(seed, w, w.ManyNodes(preemption.Release(w.Choose(4))), size.Of(5, 15))
 	}
-	if updates < 3000 {
-		t.Errorf("%d updates, want at least 3000", updates)
+	if least := size.Of(600, 3000); updates < least {
+		t.Errorf("%d updates, want at least %d", updates, least)
 	}
 }
 

@@ -18,19 +18,14 @@ import (
 // decision is the one of Examine, or, if a filter failed in no call that Preempt
 // made, the one of Examine with a filter that does not fail.
 //
-// Preempt is fast: it takes tens of microseconds on ten thousand nodes, see
-// docs/engine.md. It asks Statuses about every node, and a caller's Filters and
-// Eligible about the nodes that arithmetic leaves in question.
+// Preempt evaluates few nodes; see docs/engine.md. It asks Statuses about every node, and
+// Filters, Eligible, Compare and Accept about the nodes that a lower bound from resource
+// requests leaves in question. The more they refuse, the more nodes that takes. Custom Orders
+// after built-in ones see only the candidates that are tied by those.
 //
-// Sometimes it has to go node by node as Examine does, a dry run each, which takes
-// some microseconds a node and more:
-//
-//   - with Accept, Compare, Sampling, Extenders, or Orders of a caller's;
-//   - with Filters that lack NodeResources;
-//   - with a caller's filters that take dry runs, if Victims, Budgets or the order of
-//     the Orders are not kube-scheduler's;
-//   - for a preemptor that requests a resource which pods request but the cluster has
-//     not compiled: it compiles seven beside the number of pods.
+// It evaluates every node, as Examine does, with a custom order first, with an extender that is
+// interested in the preemptor, and with Filters that lack NodeResources. With Sampling it tests
+// every node and evaluates the sample.
 //
 // It corresponds to the Evaluator of kube-scheduler's preemption package
 // together with the DefaultPreemption plugin.
@@ -138,7 +133,10 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 			return nil, err
 		}
 	}
-	best, decidedBy := PickOneNode(x.Candidates, q.Orders...)
+	best, decidedBy, err := pickOneNode(ctx, x.Candidates, q.Orders)
+	if err != nil {
+		return nil, err
+	}
 	if best == nil {
 		x.Result = Result{Outcome: OutcomeUnhelpful, Reason: ReasonNoCandidate}
 		return x, nil

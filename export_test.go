@@ -211,7 +211,7 @@ func BenchGang(members int) *Gang { return benchGang(members) }
 // GangFits tests whether the members fit where they are placed with the victims
 // gone, by a dry run for each.
 func GangFits(e *Evaluator, c *Cluster, g *Gang, nodes []*Node, gone []*Victim) (Status, error) {
-	q := &gangQuery{Evaluator: e, ctx: context.Background(), cluster: c, gang: g}
+	q := gangQueryOf(e, c, g)
 	_, status, _, err := q.startRuns(nodes, gone)
 	return status, err
 }
@@ -219,8 +219,8 @@ func GangFits(e *Evaluator, c *Cluster, g *Gang, nodes []*Node, gone []*Victim) 
 // RoomsFit tests the same by sums a node, which the built-in filters and members of one
 // priority allow.
 func RoomsFit(e *Evaluator, c *Cluster, g *Gang, nodes []*Node, gone []*Victim) bool {
-	q := &gangQuery{Evaluator: e, ctx: context.Background(), cluster: c, gang: g}
-	rooms := q.newRooms(nodes, sorted(e.Filters))
+	q := gangQueryOf(e, c, g)
+	rooms := q.newRooms(nodes)
 	for _, v := range gone {
 		rooms.change(v, -1)
 	}
@@ -239,7 +239,7 @@ type GivenPlan struct {
 // EvictFor returns what GivenPlacement evicts for a placement, by its sums a node
 // where it can.
 func EvictFor(e *Evaluator, c *Cluster, g *Gang, nodes []*Node) (GivenPlan, error) {
-	q := &gangQuery{Evaluator: e, ctx: context.Background(), cluster: c, gang: g}
+	q := gangQueryOf(e, c, g)
 	p, err := q.evictFor(nodes, true)
 	if err != nil {
 		return GivenPlan{}, err
@@ -250,8 +250,8 @@ func EvictFor(e *Evaluator, c *Cluster, g *Gang, nodes []*Node) (GivenPlan, erro
 // EvictOneByOne returns the same by dry runs: every victim of the cluster is tested
 // against every member.
 func EvictOneByOne(e *Evaluator, c *Cluster, g *Gang, nodes []*Node) (GivenPlan, error) {
-	q := &gangQuery{Evaluator: e, ctx: context.Background(), cluster: c, gang: g}
-	p, victims := &gangPlan{nodes: slices.Clone(nodes)}, q.victims()
+	q := gangQueryOf(e, c, g)
+	p, victims := &gangPlan{gang: g, nodes: slices.Clone(nodes)}, q.victims()
 	for p.placed() >= g.minCount() {
 		runs, status, i, err := q.startRuns(p.nodes, victims)
 		switch {
@@ -269,14 +269,11 @@ func EvictOneByOne(e *Evaluator, c *Cluster, g *Gang, nodes []*Node) (GivenPlan,
 	return GivenPlan{p.nodes, p.victims, p.violations}, nil
 }
 
-// Waiting is what updates have left to the next decision, in levels of nodes.
-func Waiting(c *Cluster) int { return c.compiled().table.Waiting() }
-
 // Work is what the engine did over several decisions.
 type Work struct {
 	columnar.Stats
 	engine *engine
-	search *fastSearch // which remembers; what a pool returns is up to chance
+	search *fastSearch // whose statistics are read
 }
 
 // Count adds the work of a decision. It reports false if the engine does not decide.
@@ -287,8 +284,7 @@ func (w *Work) Count(e *Evaluator, c *Cluster, p *Pod) bool {
 	f := w.search
 	defer f.forget()
 	f.query, f.ctx = query{Evaluator: e, cluster: c, preemptor: p}, context.Background()
-	var ok bool
-	if f.search.Policy, ok = e.policy(); !ok || !f.aim() {
+	if !f.aim() || !f.followHooks() {
 		return false
 	}
 	f.scratch.Stats = columnar.Stats{} // of a decision before; not all search
@@ -303,8 +299,8 @@ func (w *Work) Count(e *Evaluator, c *Cluster, p *Pod) bool {
 // Trials tries members of one priority on these nodes, by sums and by dry runs, with ever more
 // victims gone. It calls yield with both answers until that returns false.
 func Trials(e *Evaluator, c *Cluster, g *Gang, nodes []*Node, yield func(gone int, rooms, runs bool) bool) error {
-	q := &gangQuery{Evaluator: e, ctx: context.Background(), cluster: c, gang: g}
-	rooms, victims := q.newRooms(nodes, sorted(e.Filters)), q.victims()
+	q := gangQueryOf(e, c, g)
+	rooms, victims := q.newRooms(nodes), q.victims()
 	for i := range len(victims) + 1 {
 		status, _ := rooms.fits()
 		_, want, _, err := q.startRuns(nodes, victims[:i])
@@ -316,4 +312,14 @@ func Trials(e *Evaluator, c *Cluster, g *Gang, nodes []*Node, yield func(gone in
 		}
 	}
 	return nil
+}
+
+// gangQueryOf is for filters that do not fail.
+func gangQueryOf(e *Evaluator, c *Cluster, g *Gang) *gangQuery {
+	q, err := e.newGangQuery(context.Background(), c, g)
+	if err != nil {
+		panic(err)
+	}
+	q.domain = &q.domains[0]
+	return q
 }

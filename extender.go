@@ -41,6 +41,9 @@ func extend(ctx context.Context, extenders []Extender, preemptor *Pod, view View
 		if !x.interested(preemptor) {
 			continue
 		}
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
 		answer, err := x.ask(ctx, preemptor, view, candidates)
 		if err != nil {
 			if x.Ignorable {

@@ -12,13 +12,12 @@ import (
 //
 // A node on which a filter fails comes with the error, unless the built-in filters
 // refuse it anyway. The last error may come with no node: the pod or the settings
-// of the evaluator are invalid, or the context is done. Of the settings Filters
-// and Statuses count.
+// of the evaluator are invalid, or the context is done. It ignores Eligible, Accept, Compare,
+// Orders, Victims, Budgets, Contrast, Sampling, Extenders, Parallelism and Trace.
 //
 // The cluster must not be updated meanwhile. With the built-in filters the cost is
-// O(nodes/64 + nodes that have the room); with Statuses, without NodeResources
-// among Filters or for a resource that the engine has not compiled, it is a dry
-// run for every node.
+// O(nodes/64 + nodes that have the room); with Statuses, or without NodeResources
+// among Filters, it is a dry run for every node.
 func (e *Evaluator) Fitting(ctx context.Context, c *Cluster, pod *Pod) iter.Seq2[*Node, error] {
 	return func(yield func(*Node, error) bool) {
 		if err := e.validate(c, pod); err != nil {
@@ -95,10 +94,13 @@ func (w *fitWalk) try(i int) bool {
 //     first, or all there are if none is there and Filters look beyond the node.
 //   - Otherwise it is unhelpful to wait.
 //
+// It ignores Eligible, Accept, Compare, Orders, Victims, Budgets, Contrast, Sampling, Extenders,
+// Parallelism and Trace.
+//
 // Pods nominated to a node hold their place. Nodes on which a filter fails are
 // passed over, unless no other helps; then the errors are returned. The cost is
 // that of Fitting, of a look at every pod, and of a dry run for each node with a
-// terminating pod, or with Filters, which may look beyond the node, for each node.
+// terminating pod, or for each node if a filter may look beyond its node.
 func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *Pod) (*Result, error) {
 	var failed []error
 	for n, err := range e.Fitting(ctx, c, pod) {
@@ -123,7 +125,7 @@ func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *P
 		}
 		here := leaving[s.node]
 		if len(here) == 0 {
-			if e.Filters == nil {
+			if anyOrder(q.prepared) { // no active filter looks beyond the node
 				continue
 			}
 			here = all

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
+	"sync"
 )
 
 // A Gang is a group of pending pods that preempts as one: a training job is of
@@ -22,6 +22,12 @@ type Gang struct {
 	// MinCount is how many members have to be placed for the gang to start. Zero
 	// means all of them.
 	MinCount int
+	// Required is how many of the first members have to be among those placed, such as a
+	// launcher without which the workers are of no use.
+	Required int
+	// Within is the key of a node label. If it is set, all members go to nodes with one value of
+	// that label, such as a rack. Nodes without the label are out.
+	Within string
 }
 
 // String returns namespace/name.
@@ -52,6 +58,8 @@ type Planner interface {
 	// plan says where the members go, and which victims have to leave for it. Without
 	// evict no pod is evicted, and the plan places as many members as it can.
 	plan(q *gangQuery, evict bool) (*gangPlan, error)
+	// placer returns the custom placer, if any.
+	placer() Placer
 }
 
 // Reasons of [GangResult], in kube-scheduler's words.
@@ -77,13 +85,15 @@ var ErrGangRelease = errors.New("the way in which kube-scheduler 1.36 preempts f
 //     for it. If fewer than MinCount members can be placed preemption is unhelpful.
 //
 // Victims are units of strictly lower priority, on whatever node, that Eligible
-// accepts; it is asked about the first member. The evaluator's Compare, Filters and
-// Trace apply, Trace to the reprieve at a given placement, of which
-// [BestPlacement] may try several, and Budgets, where [BudgetsRespected] looks at the
-// victims in question for the places used. Victims, Orders, Contrast, Sampling,
-// Extenders and Statuses are for single pods, and Parallelism makes no difference.
-// The cluster is left unchanged.
-// An error means that there is no decision.
+// accepts; it is asked about the first member. Accept is asked about a plan that evicts: for
+// each node used, with the first member there and all victims of the plan. After a veto
+// [BestPlacement] looks for another plan, and no result is Exact.
+//
+// Trace is told about the reprieve at a given placement, of which BestPlacement may try several.
+// [BudgetsRespected] looks at the victims in question for the places used. It ignores Victims,
+// Orders, Contrast, Sampling, Extenders, Parallelism and Statuses.
+//
+// The cluster is left unchanged. An error means that there is no decision.
 //
 // It corresponds to PodGroupEvaluator.Preempt of kube-scheduler 1.37 and later. For
 // clusters of release 1.36 it returns [ErrGangRelease].
@@ -114,15 +124,21 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	}
 
 	// As the cluster is.
-	q := &gangQuery{Evaluator: e, ctx: ctx, cluster: c, gang: g}
-	asIs, err := planner.plan(q, false)
+	q, err := e.newGangQuery(ctx, c, g)
 	if err != nil {
 		return nil, err
 	}
-	if asIs.placed() == len(g.Members) {
-		r := result(OutcomeFits, "")
-		asIs.fill(q, r)
-		return r, nil
+	q.asIs = sync.OnceValues(func() (*gangPlan, error) { return q.planInBestDomain(planner, false) })
+	if planner.placer() != nil || q.mayFitAsIs() {
+		p, err := q.asIs()
+		if err != nil {
+			return nil, err
+		}
+		if p.placed() == len(g.Members) {
+			r := result(OutcomeFits, "")
+			p.fill(q, r)
+			return r, nil
+		}
 	}
 
 	// Whether anything may be evicted.
@@ -133,29 +149,37 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		r.Waiting = byImportance(q.leaving())
 		return r, nil
 	case !g.mayPreempt():
-		return asIs.enough(q, result(OutcomeIneligible, ReasonNever)), nil
+		return q.fitsOr(result(OutcomeIneligible, ReasonNever))
 	case !q.hasVictims():
 		r := result(OutcomeUnhelpful, ReasonNoGangVictims)
 		r.Code = Unschedulable
 		if rules.gangsGiveUp {
 			r.Code = Unresolvable
 		}
-		return asIs.enough(q, r), nil
+		return q.fitsOr(r)
 	}
 
 	// With victims.
-	p, err := planner.plan(q, true)
+	p, err := q.planInBestDomain(planner, true)
 	if err != nil {
 		return nil, err
 	}
-	if p.placed() < g.minCount() {
+	if !p.starts() {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx) // that there is no plan is not known
 		}
 		r := result(OutcomeUnhelpful, p.status.Message())
 		r.Code = p.status.Code
 		p.refuse(r)
-		return r, nil
+		if !q.vetoed {
+			return r, nil
+		}
+		if p, err = q.asIs(); err != nil {
+			return nil, err
+		}
+		if p.exact = false; !p.starts() {
+			return r, nil
+		}
 	}
 	o := OutcomePreempt
 	if len(p.victims) == 0 {
@@ -166,24 +190,28 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	return r, nil
 }
 
-// enough returns that the gang fits if the plan, which evicts no pod, places
-// MinCount of its members, and otherwise the refusal.
-func (p *gangPlan) enough(q *gangQuery, refusal *GangResult) *GangResult {
+// fitsOr returns that the gang fits if it can start without evictions, and otherwise the refusal.
+func (q *gangQuery) fitsOr(refusal *GangResult) (*GangResult, error) {
+	p, err := q.asIs()
 	switch {
-	case p.placed() >= q.gang.minCount():
+	case err != nil:
+		return nil, err
+	case q.interrupted:
+		return nil, context.Cause(q.ctx)
+	case p.starts():
 		refusal.Outcome, refusal.Reason, refusal.Code = OutcomeFits, "", Fits
 		p.fill(q, refusal)
 	case refusal.Outcome == OutcomeUnhelpful:
 		p.refuse(refusal)
 	}
-	return refusal
+	return refusal, nil
 }
 
 func (g *Gang) minCount() int {
 	if g.MinCount == 0 {
 		return len(g.Members)
 	}
-	return g.MinCount
+	return max(g.MinCount, g.Required)
 }
 
 // validate refuses a gang that makes no sense, or that has nowhere to go.
@@ -193,6 +221,9 @@ func (g *Gang) validate(c *Cluster) error {
 	}
 	if g.MinCount < 0 || g.MinCount > len(g.Members) {
 		return fmt.Errorf("preemption: gang %s: minimum count %d of %d members", g, g.MinCount, len(g.Members))
+	}
+	if g.Required < 0 || g.Required > len(g.Members) {
+		return fmt.Errorf("preemption: gang %s: %d required of %d members: want a number from 0 to that of the members", g, g.Required, len(g.Members))
 	}
 	sum := committed{}
 	seen := make(map[string]bool, len(g.Members))
@@ -220,24 +251,90 @@ func (g *Gang) member(p *Pod) bool {
 	return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, p) })
 }
 
-// alike reports whether the members are the same to the built-in filters, so
-// that they can change places.
-func (g *Gang) alike() bool {
-	return !slices.ContainsFunc(g.Members, func(m *Pod) bool { return !alike(m, g.Members[0]) })
-}
-
-func alike(a, b *Pod) bool {
-	return a.Priority == b.Priority && maps.Equal(a.Requests, b.Requests) && slices.Equal(a.HostPorts, b.HostPorts) &&
-		maps.Equal(a.NodeSelector, b.NodeSelector) && slices.Equal(a.Tolerations, b.Tolerations)
-}
-
 // gangQuery is one decision for a gang under way.
 type gangQuery struct {
 	*Evaluator
 	ctx     context.Context
 	cluster *Cluster
 	gang    *Gang
-	search  *gangSearch // see exactSearch
+	sorted  *gangFilters
+	domains []domain
+	asIs    func() (*gangPlan, error) // the plan without evictions, made once
+	coupled func() bool               // whether victims on different nodes depend on each other
+	odd     func() bool               // whether a unit may rank above the priorities of its pods
+	losses  func() [][]loss           // by node
+
+	domain *domain   // that the planner is asked about
+	rival  *gangPlan // the best plan of the domains before it
+
+	vetoed      bool // Accept has refused a plan
+	interrupted bool // the context ended, and a hook went unasked: no plan can be trusted
+}
+
+func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gangQuery, error) {
+	sorted, err := newGangFilters(ctx, e.filters(), g, c)
+	if err != nil {
+		return nil, err
+	}
+	q := &gangQuery{Evaluator: e, ctx: ctx, cluster: c, gang: g, sorted: sorted, domains: c.domainsOf(g.Within)}
+	q.coupled = sync.OnceValue(func() bool { return c.couplesNodes(g.Priority) })
+	q.odd = sync.OnceValue(func() bool {
+		return slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
+	})
+	q.losses = sync.OnceValue(q.findLosses)
+	return q, nil
+}
+
+// interrupt reports whether the context is done. The caller then skips a hook, so that there is
+// no decision.
+func (q *gangQuery) interrupt() bool {
+	q.interrupted = q.ctx.Err() != nil
+	return q.interrupted
+}
+
+// comparison returns Compare, which is no longer asked once the context is done: a gang may sort
+// every pod of the cluster.
+func (q *gangQuery) comparison() func(a, b *Victim) int {
+	if q.Compare == nil {
+		return nil
+	}
+	return func(a, b *Victim) int {
+		if q.interrupt() {
+			return 0
+		}
+		return q.Compare(a, b)
+	}
+}
+
+// accepted returns the plan, or a refusal if Accept vetoes it.
+func (q *gangQuery) accepted(p *gangPlan) *gangPlan {
+	if q.Accept == nil || len(p.victims) == 0 || !p.starts() {
+		return p
+	}
+	for i, n := range p.nodes {
+		if n == nil || slices.Contains(p.nodes[:i], n) {
+			continue
+		}
+		if status := q.Accept(q.gang.Members[i], n, p.victims); !status.Fits() {
+			q.vetoed = true
+			return q.refusal(status)
+		}
+	}
+	return p
+}
+
+// refusal returns the plan that places no member, for a reason.
+func (q *gangQuery) refusal(status Status) *gangPlan {
+	p := q.newPlan()
+	for i := range p.nodes {
+		p.refused(i, status.Message(), status)
+	}
+	return p
+}
+
+func (q *gangQuery) newPlan() *gangPlan {
+	members := len(q.gang.Members)
+	return &gangPlan{gang: q.gang, nodes: make([]*Node, members), reasons: make([]string, members)}
 }
 
 // leaving returns the victims of an earlier round that are still on their way out, on
@@ -270,7 +367,7 @@ func (q *gangQuery) mayEvict(v *Victim) bool {
 		return false
 	}
 	return q.Eligible == nil || v.affected(func(n *Node) bool {
-		return q.Eligible(q.gang.Members[0], v, n)
+		return !q.interrupt() && q.Eligible(q.gang.Members[0], v, n)
 	})
 }
 

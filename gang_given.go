@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"context"
 	"fmt"
 	"slices"
 )
@@ -17,7 +18,7 @@ import (
 // Members that the placer does not place, or that do not fit where it places them,
 // even with all victims gone, are left out, as long as MinCount remain.
 //
-// With the built-in filters and members of one priority only pods on the nodes
+// With filters that look at one node and members of one priority only pods on the nodes
 // used are tested, each against its own node alone. No other pod can be in the
 // way, so the result is the same.
 type GivenPlacement struct {
@@ -25,11 +26,13 @@ type GivenPlacement struct {
 	Placer Placer
 }
 
+func (g GivenPlacement) placer() Placer { return g.Placer }
+
 func (g GivenPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 	// The placer sees the cluster that the members would find.
 	var view View = q.cluster
-	if evict {
-		view = &reducedView{q.cluster, q}
+	if evict || q.gang.Within != "" {
+		view = &gangView{q.cluster, q, q.domain.nodes, evict}
 	}
 	nodes, err := q.place(g.Placer, view)
 	if err != nil {
@@ -42,13 +45,15 @@ func (g GivenPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 		return nil, err
 	}
 	p.given, p.exact = true, !evict && p.placed() == len(nodes)
-	return p, nil
+	return q.accepted(p), nil
 }
 
 // place asks a placer and checks what it says.
 func (q *gangQuery) place(placer Placer, view View) ([]*Node, error) {
 	if placer == nil {
-		placer = LeastAllocated(q.filters()...)
+		placer = func(ctx context.Context, view View, _ *Gang) ([]*Node, error) {
+			return newPlacing(q.sorted, view, (*placing).shareLeft).placeAll(ctx)
+		}
 	}
 	nodes, err := placer(q.ctx, view, q.gang)
 	if err != nil {
@@ -61,6 +66,9 @@ func (q *gangQuery) place(placer Placer, view View) ([]*Node, error) {
 		if n != nil && q.cluster.Node(n.Name) != n {
 			return nil, fmt.Errorf("preemption: gang %s: the placer put %s on node %s, which is not the cluster's", q.gang, q.gang.Members[i], n.Name)
 		}
+		if n != nil && !q.domain.has(q.cluster.indexOf(n)) {
+			return nil, fmt.Errorf("preemption: gang %s: the placer put %s on node %s, which its view does not list: the gang is confined by the label %s", q.gang, q.gang.Members[i], n.Name, q.gang.Within)
+		}
 	}
 	return nodes, nil
 }
@@ -72,7 +80,8 @@ const noNode = "no node was found for it"
 // that do not fit there even with all victims gone, or with no pod evicted if
 // evict is false, do not count as placed.
 func (q *gangQuery) evictFor(nodes []*Node, evict bool) (*gangPlan, error) {
-	p := &gangPlan{nodes: slices.Clone(nodes), reasons: make([]string, len(nodes))}
+	p := q.newPlan()
+	copy(p.nodes, nodes)
 	for i, n := range nodes {
 		if n == nil {
 			p.refused(i, noNode, Status{Code: Unschedulable, Reasons: []string{"no node was found for " + q.gang.Members[i].String()}})
@@ -80,7 +89,7 @@ func (q *gangQuery) evictFor(nodes []*Node, evict bool) (*gangPlan, error) {
 	}
 
 	// Every round leaves out one member at least, so this ends.
-	for p.placed() >= q.gang.minCount() {
+	for p.starts() {
 		if done, err := q.tryPlaces(p, evict); done || err != nil {
 			return p, err
 		}
@@ -105,8 +114,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 			used[n] = true
 		}
 	}
-	f := sorted(q.Filters)
-	local := f.builtin() && samePriority(q.gang.Members)
+	local := q.sorted.local && samePriority(q.gang.Members)
 
 	// All that the members can want gone goes, and the members are tested.
 	var victims []*Victim
@@ -121,7 +129,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 	gone := keep(victims, concerned)
 	var protected []Violation
 	if q.Budgets == BudgetsRespected {
-		sortByImportance(gone, q.Compare)
+		sortByImportance(gone, q.comparison())
 		gone, protected = protect(gone, q.cluster.coverage(gone))
 		victims = gone
 	}
@@ -129,7 +137,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 	// By sums where these are all there is to it; dry runs give the reasons where they
 	// say no.
 	if local {
-		rooms := q.newRooms(p.nodes, f)
+		rooms := q.newRooms(p.nodes)
 		for _, v := range gone {
 			rooms.change(v, -1)
 		}
@@ -150,7 +158,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 		return false, nil
 	}
 	q.traceRemoved(p, gone)
-	return true, reprieveFor(q, p, runs, victims, concerned)
+	return true, reprieveFor(q, p, timedTrial{runs, q.ctx}, victims, concerned)
 }
 
 // samePriority reports whether all pods have one priority: then the same nominated
@@ -187,7 +195,7 @@ func (q *gangQuery) potentialVictims(used map[*Node]bool, local bool) []*Victim 
 func reprieveFor(q *gangQuery, p *gangPlan, t trial, victims []*Victim, concerned func(*Victim) bool) error {
 	// Budgets are charged for all of them, in the order of importance, though only
 	// those concerned are tried: as kube-scheduler does it.
-	sortByImportance(victims, q.Compare)
+	sortByImportance(victims, q.comparison())
 	violating, rest := q.cluster.classify(victims)
 	violating = slices.DeleteFunc(violating, func(v Violation) bool { return !concerned(v.Victim) })
 	q.traceClassified(violating)

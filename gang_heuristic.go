@@ -1,55 +1,138 @@
 package preemption
 
-import "slices"
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
+)
 
 // heuristic is a placement under way: members are placed one after another where
 // they cost least beside those placed before, and what these evict.
 //
-// Invariants: nodes has the members decided so far, in order, and gone what it takes
-// to have just these there. A cost that is known, in kinds, is what one more such
-// member costs beside them; what a placement changes is forgotten at once.
+// Invariants: gone is what it takes to have the members in nodes there. The engine's bounds hold
+// for every node that is not touched. A cost that is known is what one more member of that kind
+// costs beside the others; what a placement changes is forgotten at once.
 type heuristic struct {
 	*gangQuery
-	nodes []*Node   // of the members, nil for those that have none yet
-	gone  []*Victim // for the members placed so far
-	kinds []memberKind
-	local bool // costs change only where pods come or go
+	evict   bool
+	steered bool      // Accept is asked at every step
+	nodes   []*Node   // of the members, nil for those that have none yet
+	gone    []*Victim // for the members placed so far
+	touched []int     // nodes that gained a member or lost a pod
+	skipped columnar.NodeSet
+	costs   map[int]map[int]*nodeCost // by kind and node; nil: the member cannot be there
+	scratch columnar.Scratch
+	slab    victimSlab
 }
 
-// memberKind is a kind of members that are alike, and what one more of them costs
-// on each node, nil where that is not known. A gang mostly has one kind, so that after
-// its first member few nodes have to be looked at again.
-type memberKind struct {
-	like  *Pod
-	costs []*Candidate
+// A nodeCost is what one more member costs on a node.
+type nodeCost struct {
+	node    int
+	victims []*Victim
+	score   score.Score
 }
 
-// oneByOne places members one after another; then it finds out what the placement
+// before reports whether k is the better place: by the criteria for a single pod, where no victims
+// come first.
+func (k *nodeCost) before(o *nodeCost) bool {
+	return o == nil || cmp.Or(k.score.Compare(&o.score), k.node-o.node) < 0
+}
+
+func (q *gangQuery) newHeuristic(evict bool) *heuristic {
+	h := &heuristic{gangQuery: q, evict: evict, nodes: make([]*Node, len(q.gang.Members)), costs: make(map[int]map[int]*nodeCost)}
+	h.skipped = q.domain.outside(len(q.cluster.nodes))
+	if !q.sorted.resources { // no bound holds
+		for _, i := range q.domain.indices {
+			h.touch(i)
+		}
+	}
+	return h
+}
+
+// oneByOne places the members in an order; then it finds out what the placement
 // as a whole costs.
-func (q *gangQuery) oneByOne() (*gangPlan, error) {
-	h := &heuristic{gangQuery: q, nodes: make([]*Node, len(q.gang.Members))}
-	filters := sorted(q.Filters)
-	h.local = filters.builtin()
-
-	// Where the context ends the members so far are the placement.
-	for i := range q.gang.Members {
-		best, err := h.cheapest(i)
-		if err != nil {
-			return nil, err
-		}
-		if q.ctx.Err() != nil {
-			break
-		}
-		if best == nil {
-			continue // the others may still be enough of them
-		}
-
-		// From here on the member is there, and its victims are gone.
-		h.nodes[i] = best.Node
-		h.gone = append(h.gone, best.Victims...)
-		h.forget(best)
+func (h *heuristic) oneByOne(order []int) (*gangPlan, error) {
+	if err := h.placeAll(order); err != nil {
+		return nil, err
 	}
 	return h.whole()
+}
+
+// placeAll places those of the members that have no node yet. Where the context ends the members
+// so far are the placement.
+func (h *heuristic) placeAll(order []int) error {
+	for _, i := range order {
+		if h.nodes[i] != nil {
+			continue
+		}
+		k, err := h.cheapest(i)
+		if err != nil || h.ctx.Err() != nil {
+			return err
+		}
+		if k != nil { // if not, the others may still be enough
+			h.settle(i, k.node, k.victims)
+		}
+	}
+	return nil
+}
+
+// largestFirst returns the required members and then the others, each by their greatest share of
+// what the largest node has of a resource. The order of equals is that of their requests, so
+// that it does not depend on the order of the members.
+func (q *gangQuery) largestFirst() []int {
+	members, largest := q.gang.Members, Resources{}
+	shares := make([]float64, len(members))
+	for i, m := range members {
+		for _, d := range demandOf(m) {
+			if _, known := largest[d.name]; !known {
+				for _, n := range q.domain.nodes {
+					largest[d.name] = max(largest[d.name], n.Allocatable[d.name], 1)
+				}
+			}
+			shares[i] = max(shares[i], float64(d.amount)/float64(largest[d.name]))
+		}
+	}
+	names := slices.Sorted(maps.Keys(largest))
+	larger := func(i, j int) int {
+		d := cmp.Compare(shares[j], shares[i])
+		for _, name := range names {
+			d = cmp.Or(d, cmp.Compare(members[j].Requests[name], members[i].Requests[name]))
+		}
+		return d
+	}
+	order := upTo(len(members))
+	slices.SortStableFunc(order[:q.gang.Required], larger)
+	slices.SortStableFunc(order[q.gang.Required:], larger)
+	return order
+}
+
+// settle puts a member on a node and evicts victims for it.
+func (h *heuristic) settle(member, node int, victims []*Victim) {
+	h.nodes[member] = h.cluster.nodes[node]
+	h.gone = append(h.gone, victims...)
+	h.touch(node)
+	for _, v := range victims {
+		for _, n := range v.Nodes {
+			h.touch(h.cluster.indexOf(n))
+		}
+	}
+	if !h.sorted.local || h.steered {
+		clear(h.costs) // they depend on other nodes too
+	}
+}
+
+// touch notes that a node is no longer as the engine knows it.
+func (h *heuristic) touch(node int) {
+	if !h.skipped.Has(node) {
+		h.skipped.Set(node, true)
+		h.touched = append(h.touched, node)
+	}
+	for _, costs := range h.costs {
+		delete(costs, node)
+	}
 }
 
 // whole is what the placement costs. Members without a node are said to have found
@@ -58,7 +141,7 @@ func (h *heuristic) whole() (*gangPlan, error) {
 	// Each member was cheapest for itself. Victims are reprieved once more, for all
 	// members together: what goes for a later one may leave room that a victim of an
 	// earlier one can come back to.
-	p, err := h.evictFor(h.nodes, true)
+	p, err := h.evictFor(h.nodes, h.evict)
 	if err != nil {
 		return nil, err
 	}
@@ -82,79 +165,73 @@ func (h *heuristic) whole() (*gangPlan, error) {
 	return p, nil
 }
 
-// cheapest returns the node where a member costs least, with its victims, nil if
-// there is none.
-func (h *heuristic) cheapest(i int) (*Candidate, error) {
-	m := h.gang.Members[i]
-	costs := h.costsOf(m)
-	prepared, err := prepare(h.filters(), m, h.cluster)
+// cheapest returns the node where a member costs least, nil if there is none. The touched nodes
+// are all evaluated; of the others, those that the engine's bounds leave.
+func (h *heuristic) cheapest(i int) (best *nodeCost, err error) {
+	c, m, kind := h.cluster, h.gang.Members[i], h.sorted.kinds[i]
+	prepared, err := h.sorted.prepareBeside(m, c, h.nodes)
 	if err != nil {
 		return nil, err
 	}
-
-	// Only the nodes whose cost is not known are looked at. The first that takes the
-	// member as it is ends the search: no node costs less.
-	var candidates []*Candidate
-	for j := range costs {
-		if h.ctx.Err() != nil {
-			return nil, nil
+	if h.costs[kind] == nil {
+		h.costs[kind] = make(map[int]*nodeCost)
+	}
+	costs := h.costs[kind]
+	going := func() bool { return err == nil && h.ctx.Err() == nil }
+	try := func(node int) *nodeCost {
+		k, known := costs[node]
+		if !known && going() {
+			k, err = h.costAt(node, m, prepared)
+			costs[node] = k
 		}
-		if costs[j] == nil {
-			if costs[j], err = h.costAt(j, m, prepared, h.nodes[:i]); err != nil {
-				return nil, err
-			}
+		if k != nil && k.before(best) {
+			best = k
 		}
-		switch k := costs[j]; {
-		case k == hopeless:
-		case len(k.Victims) == 0:
-			return k, nil
-		default:
-			candidates = append(candidates, k)
-		}
+		return k
+	}
+	open := func(node int) bool {
+		rejects, failure := h.sorted.rejects(i, c.nodes[node])
+		return !rejects || failure != nil // the dry run reports it
+	}
+	for _, node := range h.touched {
+		try(node)
 	}
 
-	// The criteria between nodes are those of a single pod.
-	best, _ := PickOneNode(candidates)
-	return best, nil
+	// Nominated pods are left to the dry runs: the bounds are only lower without them.
+	table := c.compiled().table
+	q := columnar.Query{Priority: h.gang.Priority, Refused: h.skipped, Self: func(int32) bool { return true }}
+	q.Demands, _, _ = c.compiled().demandsOf(m, nil, nil)
+	free := func() bool { return best != nil && len(best.victims) == 0 }
+	table.Fits(&q, &h.scratch, func(node int) bool {
+		if !going() || free() && best.node < node {
+			return false
+		}
+		if open(node) {
+			try(node)
+		}
+		return true
+	})
+	if free() || !h.evict {
+		return best, err
+	}
+	q.Verify, q.Reordered = columnar.VerifyAll, h.Compare != nil
+	q.Open = func(node int) bool { return going() && open(node) }
+	q.Decide = func(node int, _ *columnar.Proposal) (score.Score, bool) {
+		if k := try(node); k != nil {
+			return k.score, true
+		}
+		return score.Score{}, false
+	}
+	if h.Eligible != nil {
+		q.Spared = func(node int, ref int32) bool { return !h.mayEvict(h.slab.victim(c, node, ref)) }
+	}
+	table.Search(&q, &h.scratch)
+	return best, err
 }
 
-// costsOf returns what is known of the costs of a member. Under filters other than
-// the built-in ones nothing is: members may differ in more than alike compares.
-func (h *heuristic) costsOf(m *Pod) []*Candidate {
-	if !h.local {
-		h.kinds = nil // and what is known of the last member is of no use to this one
-	}
-	i := slices.IndexFunc(h.kinds, func(k memberKind) bool { return alike(k.like, m) })
-	if i < 0 {
-		i = len(h.kinds)
-		h.kinds = append(h.kinds, memberKind{m, make([]*Candidate, len(h.cluster.Nodes()))})
-	}
-	return h.kinds[i].costs
-}
-
-// forget drops the costs that a placement changes: on the node that the member goes
-// to, and on all nodes that lose a pod for it. No other cost depends on either where
-// the filters look at their own node alone.
-func (h *heuristic) forget(placed *Candidate) {
-	drop := func(n *Node) {
-		for _, kind := range h.kinds {
-			kind.costs[h.cluster.indexOf(n)] = nil
-		}
-	}
-	drop(placed.Node)
-	for _, v := range placed.Victims {
-		for _, n := range v.Nodes {
-			drop(n)
-		}
-	}
-}
-
-// hopeless stands for the cost where a member cannot be.
-var hopeless = &Candidate{}
-
-// costAt returns what a member costs on a node.
-func (h *heuristic) costAt(node int, m *Pod, prepared Prepared, placed []*Node) (*Candidate, error) {
-	c, n := h.cluster, h.cluster.Nodes()[node]
+// costAt returns what a member costs on a node, nil if it cannot be there.
+func (h *heuristic) costAt(node int, m *Pod, prepared Prepared) (*nodeCost, error) {
+	c, n, local := h.cluster, h.cluster.Nodes()[node], h.sorted.local
 	run, err := prepared.Begin(n)
 	if err != nil {
 		return nil, &StepError{Step: "begin", Node: n.Name, Err: err}
@@ -164,15 +241,15 @@ func (h *heuristic) costAt(node int, m *Pod, prepared Prepared, placed []*Node) 
 	// members in place, in this order, so that no sum overflows.
 	test := fitTest{node: n, run: run, nominated: h.holding(m, n)}
 	for _, v := range h.gone {
-		if h.local && !slices.Contains(v.Nodes, n) {
+		if local && !slices.Contains(v.Nodes, n) {
 			continue
 		}
 		if err := test.remove(v); err != nil {
 			return nil, err
 		}
 	}
-	for j, on := range placed {
-		if on == nil || h.local && on != n {
+	for j, on := range h.nodes {
+		if on == nil || local && on != n {
 			continue
 		}
 		if err := test.addMember(h.gang.Members[j], on); err != nil {
@@ -183,9 +260,9 @@ func (h *heuristic) costAt(node int, m *Pod, prepared Prepared, placed []*Node) 
 	case err != nil:
 		return nil, err
 	case status.Fits():
-		return &Candidate{Node: n}, nil
-	case status.Code == Unresolvable:
-		return hopeless, nil
+		return h.steer(m, &nodeCost{node: node, score: score.None}), nil
+	case status.Code == Unresolvable || !h.evict:
+		return nil, nil
 	}
 
 	// Who else has to go. The group's priority decides on victims, the member's own
@@ -196,13 +273,23 @@ func (h *heuristic) costAt(node int, m *Pod, prepared Prepared, placed []*Node) 
 	})
 	asNode := NodeCase{Node: n, DryRun: run, Release: c.Release(), BudgetPolicy: h.Budgets, Compare: h.Compare, coverage: c.coverage}
 	selection, err := asNode.selectFrom(&test, left)
-	switch {
-	case err != nil:
+	if err != nil || !selection.Status.Fits() {
 		return nil, err
-	case !selection.Status.Fits():
-		return hopeless, nil
 	}
 
 	// What is gone already costs nothing here: it is paid for.
-	return &Candidate{Node: n, Victims: selection.Victims, Violations: selection.Violations}, nil
+	k := Candidate{Victims: selection.Victims, Violations: selection.Violations}
+	return h.steer(m, &nodeCost{node, k.Victims, k.score()}), nil
+}
+
+// steer returns nil for a place that Accept vetoes with the victims so far, if it is to be asked.
+func (h *heuristic) steer(m *Pod, k *nodeCost) *nodeCost {
+	if !h.steered {
+		return k
+	}
+	victims := slices.Concat(h.gone, k.victims)
+	if len(victims) > 0 && !h.Accept(m, h.cluster.nodes[k.node], victims).Fits() {
+		return nil
+	}
+	return k
 }

@@ -5,153 +5,195 @@ import (
 	"slices"
 )
 
-// reducedView is the cluster without the pods that a gang may evict.
-type reducedView struct {
+// gangView is the cluster as a placer sees it: the nodes of one domain, and, if it is reduced,
+// none of the pods that the gang may evict.
+type gangView struct {
 	*Cluster
-	q *gangQuery
+	q       *gangQuery
+	listed  []*Node
+	reduced bool
 }
 
-// PodsOn returns the pods left on the node, in a new slice: the cluster's stays as it is.
-func (v *reducedView) PodsOn(n *Node) []*Pod {
+// Nodes returns the nodes that members may go to.
+func (v *gangView) Nodes() []*Node { return v.listed }
+
+// PodsOn returns the pods left on the node. The cluster's slice stays as it is.
+func (v *gangView) PodsOn(n *Node) []*Pod {
+	if !v.reduced {
+		return v.Cluster.PodsOn(n)
+	}
 	return slices.DeleteFunc(slices.Clone(v.Cluster.PodsOn(n)), func(p *Pod) bool { return v.q.mayEvictWith(p, n) })
 }
 
+// unconfined returns the view with all nodes, for filters that look across them.
+func (v *gangView) unconfined() View {
+	if !v.reduced {
+		return v.Cluster
+	}
+	return &gangView{v.Cluster, v.q, v.nodes, true}
+}
+
 // rankNodes ranks the nodes by the pods that are gone from them, as kube-scheduler
-// does since 1.38; nil before.
-func (v *reducedView) rankNodes() *ranking {
-	if !v.Release().rules().gangsRankNodes {
+// does since 1.38; nil before, and where none is gone.
+func (v *gangView) rankNodes() *ranking {
+	if !v.reduced || !v.Release().rules().gangsRankNodes {
 		return nil
 	}
-	return v.q.newRanking()
-}
-
-// A ranking says on which nodes a member of a gang should be placed first. See
-// [LeastAllocated] for the order.
-//
-// Invariants: a victim is among the survivors of all of its nodes, or of none. Two
-// nodes with survivors have the same rank if and only if they cost the same.
-type ranking struct {
-	ranks []int // by node, 0 with no survivor; equal cost, equal rank
-	// survivors are by node the potential victims that no member placed so far
-	// condemns, most important first.
-	survivors  [][]*Victim
-	violations map[*Victim]int // pods that violate a budget
-	nodes      func(v *Victim) []int
-}
-
-func (q *gangQuery) newRanking() *ranking {
-	c := q.cluster
-	r := &ranking{
-		ranks:      make([]int, len(c.Nodes())),
-		survivors:  make([][]*Victim, len(c.Nodes())),
-		violations: make(map[*Victim]int),
-		nodes: func(v *Victim) (nodes []int) {
-			v.affected(func(n *Node) bool { nodes = append(nodes, c.indexOf(n)); return true })
-			return nodes
-		},
+	r := &ranking{units: v.engine.units, indices: v.q.domain.indices}
+	r.nodes = make([]rankedNode, len(r.indices))
+	for j, i := range r.indices {
+		r.nodes[j].set(v.q.losses()[i])
 	}
-	// Budgets are charged once, for all that may go, in the order of importance: which
-	// of them violate does not depend on where members are placed.
-	victims := q.victims()
-	sortByImportance(victims, q.Compare)
-	violating, _ := c.classify(victims)
-	for _, v := range violating {
-		r.violations[v.Victim] = v.Pods
-	}
-	// In this order the lists of nodes are in it too.
-	for _, v := range victims {
-		for _, i := range r.nodes(v) {
-			r.survivors[i] = append(r.survivors[i], v)
-		}
-	}
-	r.rank()
 	return r
 }
 
-// rank ranks all nodes, in O(nodes × log nodes) comparisons. Violations, which come
-// first, are summed up once a node.
-func (r *ranking) rank() {
-	sums := make([]int, len(r.survivors)) // violations
-	order := make([]int, len(r.survivors))
-	for i, of := range r.survivors {
-		order[i] = i
-		for _, v := range of {
-			sums[i] += r.violations[v]
-		}
-	}
-	// A node that loses no pod comes before all others, whatever the criteria say of
-	// nothing.
-	compare := func(i, j int) int {
-		a, b := r.survivors[i], r.survivors[j]
-		if len(a) == 0 || len(b) == 0 {
-			return cmp.Compare(len(a), len(b))
-		}
-		return cmp.Or(cmp.Compare(sums[i], sums[j]), compareLosses(a, b))
-	}
-	slices.SortFunc(order, compare)
+// A loss is what a ranking needs to know of a potential victim.
+type loss struct {
+	priority, pods, violations int32
+	unit                       int32 // its index in the engine, none for a plain pod
+	kind                       VictimKind
+}
 
-	// Equals have one rank: between them the shares decide.
-	rank := 0
-	for k, i := range order {
-		if len(r.survivors[i]) > 0 && (k == 0 || compare(order[k-1], i) != 0) {
-			rank++
+// findLosses lists the potential victims of each node, most important first. Budgets are charged
+// once, for all of them: which violate does not depend on where members are placed.
+func (q *gangQuery) findLosses() [][]loss {
+	c, hooks := q.cluster, q.Compare != nil || q.Eligible != nil
+	list := c.coveredAt
+	if hooks {
+		list = c.victimsAt
+	}
+	victims := q.gather(list)
+	sortByImportance(victims, q.comparison())
+	violating, _ := c.classify(victims)
+	violations := make(map[*Pod]int32, len(violating)) // by first pod
+	for _, v := range violating {
+		violations[v.Victim.Pods[0]] = int32(v.Pods)
+	}
+	lossOf := func(v *Victim, unit int32) loss {
+		return loss{v.Priority, int32(len(v.Pods)), violations[v.Pods[0]], unit, v.Kind}
+	}
+
+	losses := make([][]loss, len(c.nodes))
+	if hooks {
+		for _, v := range victims {
+			x := lossOf(v, none)
+			if u := c.unitOfPod(v.Pods[0]); u != nil {
+				x.unit = u.index
+			}
+			v.affected(func(n *Node) bool { i := c.indexOf(n); losses[i] = append(losses[i], x); return true })
 		}
-		r.ranks[i] = rank
+		return losses
+	}
+
+	// Without hooks the engine's rows are these lists.
+	table, residents := c.compiled().table, 0
+	for i := range losses {
+		residents += len(table.Priorities(i))
+	}
+	slab := make([]loss, 0, residents)
+	for i := range losses {
+		from := len(slab)
+		for ref, priority := range table.Ranks(i, table.FirstBelow(i, q.gang.Priority)) {
+			if ref < 0 {
+				slab = append(slab, lossOf(c.victimIn(c.compiled().units[^ref]), ^ref))
+			} else {
+				slab = append(slab, loss{priority, 1, violations[c.pods.at(ref).pod], none, KindPod})
+			}
+		}
+		losses[i] = slab[from:]
+	}
+	return losses
+}
+
+// A ranking says on which nodes a member of a gang should be placed first. See
+// [LeastAllocated] for the order. Nodes are given by their place in the domain.
+type ranking struct {
+	units   []*groupUnit
+	indices []int // in the cluster
+	nodes   []rankedNode
+}
+
+// rankedNode has the potential victims of a node that no member placed so far condemns, and the
+// first criteria of their cost, which mostly decide.
+type rankedNode struct {
+	survivors             []loss // shared, never modified
+	violations, top, pods int32  // pods: of the top priority
+}
+
+func (n *rankedNode) set(survivors []loss) {
+	*n = rankedNode{survivors: survivors}
+	for _, x := range survivors {
+		n.violations += x.violations
+	}
+	if len(survivors) > 0 {
+		n.top = survivors[0].priority
+		n.pods, _ = firstRun(survivors)
 	}
 }
 
-// condemn takes note that a member goes to a node: all that may be evicted there
-// are condemned. Where that changes no other node the order of the rest stays.
+// compare is negative if node i is the cheaper one. A node that loses no pod comes before all others.
+func (r *ranking) compare(i, j int) int {
+	a, b := &r.nodes[i], &r.nodes[j]
+	switch {
+	case len(a.survivors) == 0 || len(b.survivors) == 0:
+		return cmp.Compare(len(a.survivors), len(b.survivors))
+	case a.violations != b.violations:
+		return cmp.Compare(a.violations, b.violations)
+	case a.top != b.top:
+		return cmp.Compare(a.top, b.top)
+	case a.pods != b.pods:
+		return cmp.Compare(a.pods, b.pods)
+	}
+	return compareLosses(a.survivors, b.survivors)
+}
+
+// condemn takes note that a member goes to a node: all that may be evicted there are condemned. A
+// unit goes as a whole, so it is no longer a cost on its other nodes.
 func (r *ranking) condemn(node int) {
-	// A unit goes as a whole: it is no longer a cost on its other nodes.
-	again := false
-	for _, v := range r.survivors[node] {
-		for _, i := range r.nodes(v) {
-			if i != node {
-				again = true
-				r.survivors[i] = slices.DeleteFunc(r.survivors[i], func(x *Victim) bool { return x == v })
+	for _, x := range r.nodes[node].survivors {
+		if x.unit == none {
+			continue
+		}
+		for _, share := range r.units[x.unit].shares {
+			if j, listed := slices.BinarySearch(r.indices, share.slot.index); listed && j != node {
+				r.nodes[j].set(slices.DeleteFunc(slices.Clone(r.nodes[j].survivors), func(o loss) bool { return o.unit == x.unit }))
 			}
 		}
 	}
+	r.nodes[node].set(nil)
+}
 
-	// The node itself costs nothing any more. Taking it out of its place leaves the
-	// order of the others as it is.
-	r.survivors[node] = nil
-	r.ranks[node] = 0
-	if again {
-		r.rank()
+// firstRun counts the pods of the first losses that have one priority, and returns the others.
+func firstRun(losses []loss) (pods int32, rest []loss) {
+	for rest = losses; len(rest) > 0 && rest[0].priority == losses[0].priority; rest = rest[1:] {
+		pods += rest[0].pods
 	}
+	return pods, rest
 }
 
 // compareLosses compares what is lost with all victims of two nodes, each most
 // important first, by everything but budgets.
-func compareLosses(a, b []*Victim) int {
-	// Priority by priority, from the highest down, as long as both have one. Lists are
-	// in this order, so each priority is a run in both.
-	for i, j := 0, 0; i < len(a) && j < len(b); {
-		if c := cmp.Compare(a[i].Priority, b[j].Priority); c != 0 {
+func compareLosses(a, b []loss) int {
+	// Priority by priority, from the highest down, as long as both have one.
+	x, y := a, b
+	for len(x) > 0 && len(y) > 0 {
+		if c := cmp.Compare(x[0].priority, y[0].priority); c != 0 {
 			return c
 		}
-		of := a[i].Priority
-		pods := 0
-		for ; i < len(a) && a[i].Priority == of; i++ {
-			pods += len(a[i].Pods)
-		}
-		for ; j < len(b) && b[j].Priority == of; j++ {
-			pods -= len(b[j].Pods)
-		}
-		if pods != 0 {
-			return pods
+		var podsX, podsY int32
+		podsX, x = firstRun(x)
+		if podsY, y = firstRun(y); podsX != podsY {
+			return cmp.Compare(podsX, podsY)
 		}
 	}
-	if c := cmp.Compare(countPods(a), countPods(b)); c != 0 {
-		return c
+	if c := cmp.Compare(len(x), len(y)); c != 0 {
+		return c // equal so far, so the one with some left has more pods in all
 	}
 
 	// Victim by victim, as long as both have one: the kind before the size. At last
 	// the number of victims.
 	for i := range min(len(a), len(b)) {
-		if c := cmp.Or(cmp.Compare(a[i].Kind, b[i].Kind), cmp.Compare(len(a[i].Pods), len(b[i].Pods))); c != 0 {
+		if c := cmp.Or(cmp.Compare(a[i].kind, b[i].kind), cmp.Compare(a[i].pods, b[i].pods)); c != 0 {
 			return c
 		}
 	}

@@ -166,6 +166,7 @@ func (r *GangResult) nodesUsed() []*Node {
 // gangPlan is what a planner found: the members placed, fewer than MinCount perhaps,
 // and the victims that this takes.
 type gangPlan struct {
+	gang       *Gang
 	nodes      []*Node // by member, nil: not placed
 	reasons    []string
 	victims    []*Victim
@@ -185,6 +186,11 @@ func (p *gangPlan) placed() int {
 	return n
 }
 
+// starts reports whether enough members are placed, the required ones among them.
+func (p *gangPlan) starts() bool {
+	return p.placed() >= p.gang.minCount() && !slices.Contains(p.nodes[:p.gang.Required], nil)
+}
+
 // refuse says in a result that too few members could be placed, and why each
 // was not.
 func (p *gangPlan) refuse(r *GangResult) {
@@ -192,6 +198,8 @@ func (p *gangPlan) refuse(r *GangResult) {
 	for i, n := range p.nodes {
 		if n == nil {
 			r.Assignments[i].Reason = p.reasons[i]
+		} else if p.placed() >= p.gang.minCount() {
+			r.Assignments[i].Reason = "a required member finds no room"
 		} else {
 			r.Assignments[i].Reason = "too few others find room"
 		}
@@ -255,8 +263,12 @@ func (p *gangPlan) score() score.Score {
 	return s
 }
 
-// better reports whether p places more members than o, or as many at less cost.
+// better reports whether the gang starts by p and not by o, or p places more members, or as many
+// at less cost.
 func (p *gangPlan) better(o *gangPlan) bool {
+	if a, b := p.starts(), o.starts(); a != b {
+		return a
+	}
 	if a, b := p.placed(), o.placed(); a != b {
 		return a > b
 	}

@@ -41,7 +41,7 @@ func (s *gangSearch) distribute(p *gangPlan, size int, top int64) {
 		x := shares[j][k]
 		n := s.cluster.Nodes()[x.node.index]
 		for range x.members {
-			p.nodes[next] = n
+			p.nodes[s.members[next]] = n
 			next++
 		}
 		p.victims = append(p.victims, s.cluster.victims(n, x.refs)...)
@@ -142,6 +142,9 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	// Largest first, as the solver wants it. Those of equal size stay in the order of
 	// importance, so that the answer is always the same.
 	g := s.evictableOn(n, top)
+	if s.interrupted {
+		return &share{node: n, members: members}
+	}
 	sort.Stable(g)
 	set := s.solver.Cheapest(g.items, g.missing(s, n, members), steps)
 	p.exact = p.exact && set.Exact

@@ -17,6 +17,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
@@ -70,8 +71,9 @@ func gangEvaluator(w *world.World) *preemption.Evaluator {
 
 // TestBestPlacementIsBest compares with all placements and all sets of victims.
 func TestBestPlacementIsBest(t *testing.T) {
+	t.Parallel()
 	count := make(map[string]int)
-	forGangs(t, 3000, func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	forGangs(t, size.Of(1200, 3000), func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		e := gangEvaluator(w)
 		r, err := e.PreemptGroup(context.Background(), c, g, preemption.BestPlacement{})
 		if err != nil {
@@ -102,7 +104,7 @@ func TestBestPlacementIsBest(t *testing.T) {
 	})
 	t.Log(count)
 	for _, kind := range []string{"preempt true", "preempt false", "fits true", "unhelpful true", "unhelpful false", "ineligible false", "waiting false"} {
-		if count[kind] < 25 {
+		if count[kind] < size.Of(10, 25) {
 			t.Errorf("%d times %s, want more", count[kind], kind)
 		}
 	}
@@ -246,8 +248,9 @@ func feasible(e *preemption.Evaluator, c *preemption.Cluster, g *preemption.Gang
 // TestGivenPlacementOneByOne compares with testing every victim of the cluster
 // against every member, one by one.
 func TestGivenPlacementOneByOne(t *testing.T) {
+	t.Parallel()
 	preempted := 0
-	for seed := range uint64(3000) {
+	for seed := range uint64(size.Of(1000, 3000)) {
 		w := world.New(world.Seeded(seed, 8))
 		c, err := preemption.NewCluster(w.State(w.GangRelease()))
 		if err != nil {
@@ -289,7 +292,7 @@ func TestGivenPlacementOneByOne(t *testing.T) {
 			}
 		}
 	}
-	if preempted < 300 {
+	if preempted < size.Of(100, 300) {
 		t.Errorf("%d placements with victims, want more", preempted)
 	}
 }
@@ -325,7 +328,8 @@ func TestPlannersAreAll(t *testing.T) {
 
 // TestGangLaws holds results against what they promise.
 func TestGangLaws(t *testing.T) {
-	forGangs(t, 3000, func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	t.Parallel()
+	forGangs(t, size.Of(1000, 3000), func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		gangLaws(t, c, g, gangEvaluator(w))
 	})
 }
@@ -441,6 +445,7 @@ func (c endAfter) Err() error {
 // out is a plan that holds what plans promise and says that it is not exact, the
 // plan that comes out undisturbed, or an error.
 func TestGangCancelled(t *testing.T) {
+	t.Parallel()
 	g := preemption.BenchGang(6)
 	differ := preemption.BenchGang(6)
 	differ.Members[2].Requests = preemption.Resources{preemption.CPU: 4000}

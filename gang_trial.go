@@ -1,6 +1,9 @@
 package preemption
 
-import "slices"
+import (
+	"context"
+	"slices"
+)
 
 // A trial of a placement says whether the members fit where they are placed, while
 // victims go and come back. Members without a node take no part.
@@ -41,7 +44,7 @@ func (q *gangQuery) startRuns(nodes []*Node, gone []*Victim) (t gangRuns, status
 
 func (q *gangQuery) startRun(i int, nodes []*Node, gone []*Victim) (fitTest, error) {
 	m, n := q.gang.Members[i], nodes[i]
-	prepared, err := prepare(q.filters(), m, q.cluster)
+	prepared, err := q.sorted.prepareBeside(m, q.cluster, nodes[:i])
 	if err != nil {
 		return fitTest{}, err
 	}
@@ -53,6 +56,9 @@ func (q *gangQuery) startRun(i int, nodes []*Node, gone []*Victim) (fitTest, err
 	// First the victims go, wherever they run: a filter may look at all nodes.
 	test := fitTest{node: n, run: run, nominated: q.holding(m, n)}
 	for _, v := range gone {
+		if !q.sorted.local && q.ctx.Err() != nil {
+			return fitTest{}, context.Cause(q.ctx)
+		}
 		if err := test.remove(v); err != nil {
 			return fitTest{}, err
 		}
@@ -108,6 +114,20 @@ func (t gangRuns) fits() (Status, error) {
 	return Status{}, nil
 }
 
+// timedTrial is a trial that ends with its context: dry runs may be asked about every pod of the
+// cluster.
+type timedTrial struct {
+	trial
+	ctx context.Context
+}
+
+func (t timedTrial) fits() (Status, error) {
+	if t.ctx.Err() != nil {
+		return Status{}, context.Cause(t.ctx)
+	}
+	return t.trial.fits()
+}
+
 // gangRooms is the trial for the built-in filters. They look at their own node
 // alone, a request of zero is never short, and the requests of those that ask for
 // more add up: the members on a node fit one after another if and only if they fit
@@ -135,17 +155,18 @@ type gangRoom struct {
 }
 
 // newRooms returns the trial with every pod in place.
-func (q *gangQuery) newRooms(nodes []*Node, f sortedFilters) *gangRooms {
+func (q *gangQuery) newRooms(nodes []*Node) *gangRooms {
 	// What the members on a node need together, and what refuses a member for good:
 	// a filter that asks about the node alone, or a member before it with its port.
-	t := &gangRooms{rooms: make(map[*Node]*gangRoom)}
+	t, f := &gangRooms{rooms: make(map[*Node]*gangRoom)}, q.sorted
 	var used []*Node
 	for i, n := range nodes {
 		if n == nil {
 			continue
 		}
 		m := q.gang.Members[i]
-		t.never = t.never || f.refuses(m, n)
+		rejected, _ := f.rejects(i, n) // the dry runs report an error
+		t.never = t.never || rejected
 		r := t.rooms[n]
 		if r == nil {
 			r = &gangRoom{seats: n.Allocatable[PodCount]}

@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,7 +10,8 @@ import (
 // A Placer says where the members of a gang go in a cluster: Nodes[i] for member
 // i, nil for one that finds no place. It is shown the cluster as it is, and, if
 // the members do not all fit there, the cluster without the pods that the gang
-// may evict.
+// may evict. For a gang with [Gang.Within] it is asked about each domain, and the view lists the
+// nodes of that one.
 type Placer func(ctx context.Context, view View, g *Gang) ([]*Node, error)
 
 // LeastAllocated returns a placer that puts member after member on the node that
@@ -28,7 +30,7 @@ type Placer func(ctx context.Context, view View, g *Gang) ([]*Node, error)
 // pods of it; then fewer pods in all; then, victim by victim, the lower kind and
 // the fewer pods; then fewer victims.
 //
-// It takes O(members × nodes) with the built-in filters and members that are
+// It takes O(members × nodes) with filters that look at one node and members that are
 // alike to them. Other filters are asked anew for every member and node, with all
 // members before in place: O(members² × nodes).
 func LeastAllocated(filters ...Filter) Placer { return memberByMember(filters, (*placing).shareLeft) }
@@ -41,100 +43,110 @@ func FirstNode(filters ...Filter) Placer {
 
 func memberByMember(filters []Filter, score func(p *placing, node int, m *Pod) float64) Placer {
 	return func(ctx context.Context, view View, g *Gang) ([]*Node, error) {
-		p := newPlacing(filters, view, g, score)
-		for i, m := range g.Members {
-			if err := ctx.Err(); err != nil {
-				return nil, context.Cause(ctx)
-			}
-			if err := p.place(i); err != nil {
-				return nil, fmt.Errorf("member %s: %w", m, err)
-			}
+		whole := view
+		if v, ok := view.(*gangView); ok {
+			whole = v.Cluster // which answers faster whether a filter is concerned
 		}
-		return p.placed, nil
+		sorted, err := newGangFilters(ctx, filters, g, whole)
+		if err != nil {
+			return nil, err
+		}
+		return newPlacing(sorted, view, score).placeAll(ctx)
 	}
 }
 
-// placing is the state of a placement under way.
+// placing is the state of a placement under way. A node is tested when it may be the best.
 type placing struct {
 	view    View
-	filters []Filter
+	filters *gangFilters
 	gang    *Gang
-	nodes   []*Node
+	nodes   []*Node // that members may go to
 	placed  []*Node // by member
-	// used is the cpu and memory taken on each node.
-	used []Resources
-	// runs are the dry runs of the members before, as long as they are all alike, and
-	// scores those of the nodes that take such a member, -1 of the others.
-	runs   []DryRun
-	scores []float64
-	score  func(p *placing, node int, m *Pod) float64
-	// local: the filters look at their own node alone, and pods' names and labels are
-	// nothing to them.
-	local   bool
+	score   func(p *placing, node int, m *Pod) float64
 	ranking *ranking // nil: all nodes are of one rank
+
+	// For the member in turn; they hold on while members are of one kind.
+	prepared Prepared
+	tested   []testedNode
 }
 
-func newPlacing(filters []Filter, view View, g *Gang, score func(*placing, int, *Pod) float64) *placing {
-	p := &placing{view: view, filters: filters, gang: g, nodes: view.Nodes(), placed: make([]*Node, len(g.Members)), score: score}
-	sorted := sortFilters(filters)
-	p.local = sorted.builtin()
-	if v, ok := view.(interface{ rankNodes() *ranking }); ok {
-		p.ranking = v.rankNodes()
-	}
-	p.used = make([]Resources, len(p.nodes))
-	for i, n := range p.nodes {
-		p.used[i] = Resources{}
-		for _, x := range view.PodsOn(n) {
-			p.count(i, x)
-		}
+// testedNode is what is known of a node for a member, with those before it in place.
+type testedNode struct {
+	run         DryRun  // nil: it has not begun
+	cpu, memory int64   // taken
+	known       bool    // score is up to date
+	score       float64 // -1 if the node is infeasible
+}
+
+func (t *testedNode) count(x *Pod) {
+	t.cpu += x.Requests[CPU]
+	t.memory += x.Requests[Memory]
+}
+
+func newPlacing(filters *gangFilters, view View, score func(*placing, int, *Pod) float64) *placing {
+	p := &placing{view: view, filters: filters, gang: filters.gang, nodes: view.Nodes(), score: score}
+	p.placed, p.tested = make([]*Node, len(p.gang.Members)), make([]testedNode, len(p.nodes))
+	if v, ok := view.(*gangView); ok {
+		p.view, p.ranking = v.unconfined(), v.rankNodes()
 	}
 	return p
 }
 
-func (p *placing) count(node int, x *Pod) {
-	p.used[node][CPU] += x.Requests[CPU]
-	p.used[node][Memory] += x.Requests[Memory]
+func (p *placing) placeAll(ctx context.Context) ([]*Node, error) {
+	for i, m := range p.gang.Members {
+		err := p.place(ctx, i)
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("member %s: %w", m, err)
+		}
+	}
+	return p.placed, nil
 }
 
 // place finds a node for member i, if there is one.
-func (p *placing) place(i int) error {
-	if i > 0 && p.local && alike(p.gang.Members[i-1], p.gang.Members[i]) {
-		if err := p.follow(i); err != nil {
+func (p *placing) place(ctx context.Context, i int) (err error) {
+	m := p.gang.Members[i]
+	if i == 0 || p.filters.kinds[i] != p.filters.kinds[i-1] {
+		if p.prepared, err = p.filters.prepareBeside(m, p.view, p.placed); err != nil {
 			return err
 		}
-	} else if err := p.begin(i); err != nil {
-		return err
+		clear(p.tested)
 	}
-
-	m := p.gang.Members[i]
-	at, nominated := -1, p.nominationOf(m)
+	at, nominated := none, p.nominationOf(m)
 	for j, n := range p.nodes {
-		switch {
-		case p.scores[j] < 0:
+		preferred := nominated != "" && n.Name == nominated
+		rank := 0
+		if at != none && p.ranking != nil && !preferred {
+			rank = p.ranking.compare(j, at)
+		}
+		t := &p.tested[j]
+		if rank > 0 {
 			continue
-		case n.Name == nominated:
-			at = j
-		case at < 0 || p.nodes[at].Name != nominated && p.before(j, at):
-			at = j
+		}
+		if !t.known {
+			if err := cmp.Or(ctx.Err(), p.test(j, m)); err != nil {
+				return err
+			}
+		}
+		if t.score >= 0 && (at == none || preferred || rank < 0 || t.score > p.tested[at].score) {
+			if at = j; preferred {
+				break
+			}
 		}
 	}
-	if at < 0 {
+	if at == none {
 		return nil
 	}
 	p.placed[i] = p.nodes[at]
-	p.count(at, m)
 	if p.ranking != nil {
 		p.ranking.condemn(at)
 	}
-	return nil
-}
-
-// before reports whether a node is better than one before it in order.
-func (p *placing) before(j, at int) bool {
-	if p.ranking != nil && p.ranking.ranks[j] != p.ranking.ranks[at] {
-		return p.ranking.ranks[j] < p.ranking.ranks[at]
-	}
-	return p.scores[j] > p.scores[at]
+	t := &p.tested[at]
+	t.known = false
+	t.count(m)
+	return t.run.Add(m, p.nodes[at])
 }
 
 // nominationOf returns the name of the member's nominated node: what the cluster
@@ -146,76 +158,54 @@ func (p *placing) nominationOf(m *Pod) string {
 	return m.NominatedNode
 }
 
-// begin starts dry runs of all nodes for a member, with those before it in place.
-func (p *placing) begin(i int) error {
-	m := p.gang.Members[i]
-	prepared, err := prepare(p.filters, m, p.view)
-	if err != nil {
+// begin starts the dry run of a node, with the members placed so far.
+func (p *placing) begin(j int) (err error) {
+	t, n := &p.tested[j], p.nodes[j]
+	if t.run, err = p.prepared.Begin(n); err != nil {
 		return err
 	}
-	p.runs, p.scores = make([]DryRun, len(p.nodes)), make([]float64, len(p.nodes))
-	for j, n := range p.nodes {
-		if p.runs[j], err = prepared.Begin(n); err != nil {
-			return err
+	for _, x := range p.view.PodsOn(n) {
+		t.count(x)
+	}
+	for k, on := range p.placed {
+		if on == n {
+			t.count(p.gang.Members[k])
 		}
-		for k, on := range p.placed[:i] {
-			if on != nil && (!p.local || on == n) {
-				if err := p.runs[j].Add(p.gang.Members[k], on); err != nil {
-					return err
-				}
+		if on == n || on != nil && !p.filters.local {
+			if err := t.run.Add(p.gang.Members[k], on); err != nil {
+				return err
 			}
 		}
-		if err := p.test(j, m); err != nil {
+	}
+	return nil
+}
+
+// test finds out whether a node takes a member, and scores it. The nominations of members hold no
+// place.
+func (p *placing) test(j int, m *Pod) error {
+	t, n := &p.tested[j], p.nodes[j]
+	if t.run == nil {
+		if err := p.begin(j); err != nil {
 			return err
 		}
 	}
-	return nil
-}
-
-// follow accounts for the placement of the member before one that is like it.
-func (p *placing) follow(i int) error {
-	last := p.placed[i-1]
-	j := slices.Index(p.nodes, last)
-	if j < 0 {
-		return nil
-	}
-	if err := p.runs[j].Add(p.gang.Members[i-1], last); err != nil {
-		return err
-	}
-	return p.test(j, p.gang.Members[i])
-}
-
-// test finds out whether a node takes a member, and scores it.
-func (p *placing) test(j int, m *Pod) error {
-	test := fitTest{node: p.nodes[j], run: p.runs[j], nominated: p.holding(m, p.nodes[j])}
+	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(holding(p.view.NominatedTo(n.Name), m), p.gang.member)}
 	status, err := test.fits()
-	if err != nil {
-		return err
+	if t.known, t.score = true, -1; err == nil && status.Fits() {
+		t.score = p.score(p, j, m)
 	}
-	p.scores[j] = -1
-	if status.Fits() {
-		p.scores[j] = p.score(p, j, m)
-	}
-	return nil
-}
-
-// holding returns the pods nominated to the node that hold their place against
-// the member, if the view knows of nominations.
-func (p *placing) holding(m *Pod, n *Node) []*Pod {
-	if v, ok := p.view.(interface{ NominatedTo(string) []*Pod }); ok {
-		return slices.DeleteFunc(holding(v.NominatedTo(n.Name), m), p.gang.member)
-	}
-	return nil
+	return err
 }
 
 // shareLeft is the mean of the shares of cpu and memory left with one more pod.
 func (p *placing) shareLeft(node int, m *Pod) float64 {
-	share := func(name string) float64 {
+	share := func(name string, used int64) float64 {
 		all := p.nodes[node].Allocatable[name]
 		if all == 0 {
 			return 0
 		}
-		return float64(all-p.used[node][name]-m.Requests[name]) / float64(all)
+		return float64(all-used-m.Requests[name]) / float64(all)
 	}
-	return max((share(CPU)+share(Memory))/2, 0)
+	t := &p.tested[node]
+	return max((share(CPU, t.cpu)+share(Memory, t.memory))/2, 0)
 }

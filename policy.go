@@ -70,17 +70,26 @@ var ErrOrders = errors.New("the best victims are defined by the five built-in or
 // criteria returns which of the five built-in ones the orders are; no orders are
 // all of them. ok is false if one is not, or is there twice.
 func criteria(orders []Order) (list []best.Criterion, ok bool) {
+	if list = leadingCriteria(orders); len(list) < len(orders) {
+		return nil, false
+	}
+	return list, true
+}
+
+// leadingCriteria returns the built-in orders that the orders begin with, up to the first that
+// is custom or repeated. No orders are all five.
+func leadingCriteria(orders []Order) (list []best.Criterion) {
 	if len(orders) == 0 {
-		return best.Default, true
+		return best.Default
 	}
 	for _, o := range orders {
 		i := slices.IndexFunc(DefaultOrders(), o.same)
 		if i < 0 || slices.Contains(list, best.Default[i]) {
-			return nil, false
+			break
 		}
 		list = append(list, best.Default[i])
 	}
-	return list, true
+	return list
 }
 
 // same reports whether two orders are one function, whatever they are called.

@@ -9,9 +9,9 @@ import (
 //
 //   - If a node takes it as it is, it fits: on the node that it is nominated to, or
 //     else on the first.
-//   - If its preemption policy is Never, or if it waits for a pod on its nominated
-//     node that an earlier preemption is terminating, it is ineligible. It does
-//     not wait if the node has become hopeless.
+//   - If its preemption policy is Never, it is ineligible.
+//   - It waits while a pod on its nominated node is terminating from an earlier
+//     preemption, unless the node has become hopeless.
 //   - Every node that evictions may help is dry-run ([SelectVictimsOnNode]), the
 //     extenders are asked, and the best candidate is picked ([PickOneNode]). If
 //     there is none, preemption is unhelpful.
@@ -21,6 +21,8 @@ import (
 // and Fits where a built-in filter refuses. What such a call would have failed
 // with is not seen. A failure that is seen counts as in Examine, which makes all
 // calls.
+//
+// It ignores Trace. Parallelism counts where every node is evaluated; see [Evaluator].
 //
 // The cluster is left unchanged, whatever happens. An error means that there is
 // no decision and the preemptor's nomination stays as it is: the preemptor or

@@ -20,13 +20,12 @@ type query struct {
 	cluster     *Cluster
 	preemptor   *Pod
 	prepared    Prepared
-	detailed    bool      // keep the steps of each dry run
-	placeholder bool      // candidates without victims are for an extender to fill
-	ranked      bool      // nobody can tell in which order pods are taken from a node
-	lead        *leader   // nil: all candidates are kept
-	runs        []DryRun  // by node, begun when first needed
-	rooms       sync.Pool // of *victimRoom, one for each worker
-	potential   []int     // nodes that evictions may help
+	detailed    bool     // keep the steps of each dry run
+	placeholder bool     // candidates without victims are for an extender to fill
+	ranked      bool     // nobody can tell in which order pods are taken from a node
+	lead        *leader  // nil: all candidates are kept
+	runs        []DryRun // by node, begun when first needed
+	potential   []int    // nodes that evictions may help
 	examination Examination
 }
 
@@ -60,16 +59,18 @@ func (e *Evaluator) newQuery(c *Cluster, preemptor *Pod, detailed bool) (*query,
 		return nil, err
 	}
 	q := &query{Evaluator: e, cluster: c, preemptor: preemptor, prepared: prepared, detailed: detailed}
-	for i := range e.Extenders {
-		q.placeholder = q.placeholder || e.Extenders[i].interested(preemptor)
-	}
-	q.ranked = anyOrder(prepared)
+	q.placeholder, q.ranked = e.extended(preemptor), anyOrder(prepared)
 	if order, ok := criteria(e.Orders); ok && !detailed && e.Accept == nil && e.Sampling == nil && len(e.Extenders) == 0 {
 		q.lead = &leader{order: order}
 	}
 	q.runs = make([]DryRun, len(c.nodes))
 	q.examination = Examination{Release: c.release, Nodes: make([]NodeReport, len(c.nodes))}
 	return q, nil
+}
+
+// extended reports whether an extender is interested in the preemptor.
+func (e *Evaluator) extended(preemptor *Pod) bool {
+	return slices.ContainsFunc(e.Extenders, func(x Extender) bool { return x.interested(preemptor) })
 }
 
 func (e *Evaluator) filters() []Filter {
@@ -360,10 +361,8 @@ func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Sele
 	} else {
 		// Otherwise victims are put together in memory that the next node overwrites, and
 		// those selected alone are copied.
-		if room, _ = q.rooms.Get().(*victimRoom); room == nil {
-			room = new(victimRoom)
-		}
-		defer q.rooms.Put(room)
+		room = q.cluster.borrowRoom()
+		defer q.cluster.returnRoom(room)
 		if c.ranked = q.ranked; c.ranked {
 			c.Victims = q.cluster.victimsBelow(q.preemptor.Priority, room, s)
 		} else {

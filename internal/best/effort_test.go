@@ -2,31 +2,27 @@ package best
 
 import (
 	"cmp"
-	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"example.com/preemption/internal/score"
-	"example.com/preemption/internal/testkit/exampletest"
 )
 
-// TestEffort writes down how many steps the search takes on nodes as full as they come: bounds
-// that say less give the same answers, later. After a change of the search run it with -rewrite
-// and read the diff: a number that grew has to be worth it.
+// A bound that is lost changes no answer, only the number of steps. The ceilings are about half
+// above what the searches take.
 func TestEffort(t *testing.T) {
-	var b strings.Builder
 	for _, test := range []struct {
 		name    string
+		ceiling int
 		problem func(r *rand.Rand) *Problem
 	}{
-		{"one dimension", func(r *rand.Rand) *Problem { return hard(r, 60, 1, 3) }},
-		{"three dimensions", func(r *rand.Rand) *Problem { return hard(r, 24, 3, 3) }},
-		{"weights as freed", func(r *rand.Rand) *Problem { return hard(r, 26, 2, 0) }},
-		{"budgets", func(r *rand.Rand) *Problem { return budgeted(hard(r, 24, 2, 3), false) }},
-		{"budgets respected", func(r *rand.Rand) *Problem { return budgeted(hard(r, 24, 2, 3), true) }},
-		{"a spent budget", func(r *rand.Rand) *Problem {
+		{"one dimension", 34000, func(r *rand.Rand) *Problem { return hard(r, 60, 1, 3) }},
+		{"three dimensions", 35000, func(r *rand.Rand) *Problem { return hard(r, 24, 3, 3) }},
+		{"weights as freed", 6700, func(r *rand.Rand) *Problem { return hard(r, 26, 2, 0) }},
+		{"budgets", 32000, func(r *rand.Rand) *Problem { return budgeted(hard(r, 24, 2, 3), false) }},
+		{"budgets respected", 28000, func(r *rand.Rand) *Problem { return budgeted(hard(r, 24, 2, 3), true) }},
+		{"a spent budget", 1100000, func(r *rand.Rand) *Problem {
 			p := budgeted(hard(r, 24, 2, 3), false)
 			p.Left[0] = 0
 			for d := range p.Missing {
@@ -34,29 +30,29 @@ func TestEffort(t *testing.T) {
 			}
 			return p
 		}},
-		{"one large unit", func(r *rand.Rand) *Problem {
+		{"one large unit", 300, func(r *rand.Rand) *Problem {
 			p := hard(r, 4, 1, 3)
 			p.Missing[0] = p.Amounts[1] + p.Amounts[2] + p.Amounts[3] + 1
 			p.Amounts[0] = p.Missing[0]
 			return p
 		}},
-		{"pods first", func(r *rand.Rand) *Problem {
+		{"pods first", 80000, func(r *rand.Rand) *Problem {
 			p := hard(r, 24, 2, 3)
 			p.Order = []Criterion{Pods, Start}
 			return p
 		}},
-		{"start first", func(r *rand.Rand) *Problem {
+		{"start first", 34000, func(r *rand.Rand) *Problem {
 			p := hard(r, 24, 2, 3)
 			p.Order = []Criterion{Start, Sum}
 			return p
 		}},
-		{"start first, one priority", func(r *rand.Rand) *Problem {
+		{"start first, one priority", 340000, func(r *rand.Rand) *Problem {
 			p := hard(r, 24, 2, 1)
 			p.Order = []Criterion{Start, Sum}
 			return p
 		}},
-		{"monotone oracle", func(r *rand.Rand) *Problem { return asking(r, true) }},
-		{"any oracle", func(r *rand.Rand) *Problem { return asking(r, false) }},
+		{"monotone oracle", 9600, func(r *rand.Rand) *Problem { return asking(r, true) }},
+		{"any oracle", 21000, func(r *rand.Rand) *Problem { return asking(r, false) }},
 	} {
 		r := rand.New(rand.NewPCG(1, 1))
 		var s Solver
@@ -67,9 +63,10 @@ func TestEffort(t *testing.T) {
 			}
 			steps += s.steps
 		}
-		fmt.Fprintf(&b, "%-25s %7d steps\n", test.name, steps)
+		if steps > test.ceiling {
+			t.Errorf("%s: %d steps, want at most %d", test.name, steps, test.ceiling)
+		}
 	}
-	exampletest.Golden(t, "effort.txt", b.String())
 }
 
 // Where all units weigh the same their number says it all: no prices are looked for.

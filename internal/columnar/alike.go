@@ -12,8 +12,8 @@ import (
 // and their first victim started late enough to win. The others are closed: the best only gets
 // better.
 func (x *search) unlikeBest(block int, mask uint64) uint64 {
-	// Others may have a say in who goes, or what the best evicts is not known yet.
-	if !x.plain || !x.settledByLess() || x.recording() || !x.goesByRequests(x.bestNode) {
+	// Others may have a say in who goes.
+	if !x.plain || !x.settledByLess() || !x.goesByRequests(x.bestNode) {
 		return mask
 	}
 	best, from := &x.rows[x.bestNode], int(x.best[0])

@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // Nodes that are alike but for one thing are told apart by it, whatever it is.
 func TestNodesThatAreNearlyAlike(t *testing.T) {
+	t.Parallel()
 	cleared, alike := 0, 0
-	for seed := range uint64(10000) {
+	for seed := range uint64(size.Of(3000, 10000)) {
 		r := rand.New(rand.NewPCG(seed, 24))
 		tab := New(3, true, byPriority)
 		tab.SetBudget(0, int64(r.IntN(2)))
@@ -104,7 +106,7 @@ func TestNodesThatAreNearlyAlike(t *testing.T) {
 			}
 		}
 	}
-	if cleared < 5000 || alike < 200 {
+	if cleared < size.Of(1500, 5000) || alike < size.Of(60, 200) {
 		t.Errorf("%d nodes found, %d where some were alike, want more", cleared, alike)
 	}
 }

@@ -12,6 +12,7 @@ import (
 // What a search passes over is worse: it finds what evaluating every node by itself
 // finds, whatever the policy. And nothing is idle where no node has room.
 func TestSearchPassesOverNothingBetter(t *testing.T) {
+	t.Parallel()
 	orders := [][]best.Criterion{
 		nil, nil,
 		{best.Sum, best.Violations, best.Pods},
@@ -73,7 +74,7 @@ func everyNode(tab *Table, q *Query) (node int, found score.Score, ok bool) {
 		if !x.isOpen(n) {
 			continue
 		}
-		if x.hasRoom(n) {
+		if tab.FitsOn(q, &s, n) {
 			return none, score.Worst, false
 		}
 		if cost, ok := x.clearFully(n); ok && (node == none || x.compare(&cost, &found) < 0) {
@@ -103,13 +104,13 @@ func TestPlainBoundIsABound(t *testing.T) {
 			continue
 		}
 		for n := range tab.Nodes() {
-			bound := x.plainBound(n)
+			bound, possible := x.plainBound(n)
 			cost, ok := x.clearFully(n)
 			if !ok || len(x.evicted) == 0 {
 				continue
 			}
 			cleared[min(tab.rows[n].spent, 2)]++
-			if bound.Violations > cost.Violations || bound.Top > cost.Top || bound.Sum > cost.Sum || bound.Pods > cost.Pods || bound.Start < cost.Start {
+			if !possible || bound.Violations > cost.Violations || bound.Top > cost.Top || bound.Sum > cost.Sum || bound.Pods > cost.Pods || bound.Start < cost.Start {
 				t.Fatalf("seed %d, %+v, node %d with %d spent: it costs %+v, and the bound is %+v", seed, s, n, tab.rows[n].spent, cost, bound)
 			}
 		}
@@ -163,4 +164,13 @@ func TestSumsBoundNothingBeyond64Bits(t *testing.T) {
 	if node, found := tab.Search(&Query{Priority: 5, Demands: []Demand{{1, 6 * e}, {Seat, 1}}}, &s); node != 1 {
 		t.Errorf("Search = %d, %+v; want node 1, with the lower sum", node, found)
 	}
+}
+
+// clearFully evaluates a node in a search that has no best yet.
+func (x *search) clearFully(node int) (found score.Score, ok bool) {
+	violations := x.clearNode(node)
+	if violations < 0 {
+		return found, false
+	}
+	return x.score(&x.rows[node], violations), true
 }

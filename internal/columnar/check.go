@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"math/bits"
 	"slices"
 )
 
@@ -25,25 +24,7 @@ func (t *Table) Check(allocatable func(node int) []int64) error {
 	c.same(odd, t.odd, "rows with odd residents")
 	c.same(spent, t.spent, "spent residents")
 	c.same(residents, t.residents, "residents")
-	if len(c.wrong) == 0 { // it goes by the rows and the levels
-		c.youngest()
-	}
 	return errors.Join(c.wrong...)
-}
-
-// Waiting returns how much updates have left to the next query, in levels of rows. It is for
-// tests too.
-func (t *Table) Waiting() int {
-	n := 0
-	for _, p := range t.stale.parts {
-		for _, levels := range []levelSet{p.clean, p.prospects, p.starts, p.late} {
-			n += bits.OnesCount32(uint32(levels))
-		}
-		if p.spent {
-			n++
-		}
-	}
-	return n
 }
 
 type checker struct {
@@ -393,27 +374,4 @@ func at(list []int64, i int) int64 {
 		return list[i]
 	}
 	return math.MinInt64
-}
-
-// youngest checks the list of the youngest against all residents.
-func (c *checker) youngest() {
-	t := c.t
-	var want []youth
-	for node := range t.rows {
-		for i, x := range t.Residents(node, 0) {
-			y := youth{age: age{x.Start, int32(node), int32(i)}}
-			if x.Priority != t.levels[0].low || t.Spent(&x) || !y.younger(t.youngest.rest) {
-				continue
-			}
-			for d := min(t.dims-1, firstDims); d > Seat; d-- {
-				y.available = y.available<<codeBits | firstCodes(codeOf(t.Free(node, d)+t.Request(node, i, d)))
-			}
-			want = append(want, y)
-			c.same(true, t.rows[node].young, "node %d: whether it has some of the youngest", node)
-		}
-	}
-	slices.SortStableFunc(want, func(a, b youth) int { return cmp.Compare(b.start, a.start) })
-	if !slices.Equal(t.youngest.list, want) {
-		c.fail("the youngest: %v, want %v", t.youngest.list, want)
-	}
 }

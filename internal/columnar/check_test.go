@@ -11,6 +11,7 @@ import (
 // Whatever a table keeps is checked: one wrong number anywhere is found, and so is one
 // block or one node too few.
 func TestCheckSeesWhatIsWrong(t *testing.T) {
+	t.Parallel()
 	s := shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, groups: true, held: true, nodes: blockSize + 9}
 	allocatable := make([][]int64, s.nodes)
 	table := func() *Table {
@@ -65,13 +66,9 @@ func TestCheckSeesWhatIsWrong(t *testing.T) {
 			r := &tab.rows[node]
 			r.priorities = r.priorities[1:]
 		},
-		"the youngest|one less":  func(tab *Table) { tab.youngest.list = tab.youngest.list[1:] },
-		"the youngest|available": func(tab *Table) { tab.youngest.list[0].available++ },
-		"the youngest|the rest":  func(tab *Table) { tab.youngest.rest = oldest },
-		"some of the youngest":   func(tab *Table) { tab.rows[tab.youngest.list[0].node].young = false },
-		"held in dimension 0":    func(tab *Table) { tab.held.sums[Seat][node]++ },
-		"held in dimension 1":    func(tab *Table) { tab.held.sums[1][node]++ },
-		"lowest priority held":   func(tab *Table) { tab.held.weakest[node]++ },
+		"held in dimension 0":  func(tab *Table) { tab.held.sums[Seat][node]++ },
+		"held in dimension 1":  func(tab *Table) { tab.held.sums[1][node]++ },
+		"lowest priority held": func(tab *Table) { tab.held.weakest[node]++ },
 	}
 	for name, planes := range map[string]func(tab *Table) *plane{
 		"free":              func(tab *Table) *plane { return &tab.free },

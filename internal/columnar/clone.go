@@ -4,17 +4,15 @@ import "slices"
 
 // Clone returns an independent copy whose residents are ordered by compare.
 func (t *Table) Clone(compare func(node int, a, b Resident) int) *Table {
-	// The copy's journal is empty: no memory of a search is about it.
 	t.settle()
 	k := *t
-	k.importance, k.stale, k.journal, k.outcomes = compare, t.stale.clone(), journal{}, &[2]outcomes{}
+	k.importance, k.stale, k.outcomes = compare, t.stale.clone(), &[2]outcomes{}
 	k.free, k.spentTops, k.spentSum, k.held = t.free.clone(), t.spentTops.clone(), t.spentSum.clone(), t.held.clone()
 	k.levels = make([]level, len(t.levels))
 	for i := range t.levels {
 		k.levels[i] = t.levels[i].clone()
 	}
 	k.cloneRows(t.rows)
-	k.youngest.list = slices.Clone(t.youngest.list)
 	k.units, k.budgets, k.covers = slices.Clone(t.units), slices.Clone(t.budgets), slices.Clone(t.covers)
 	k.gathered, k.removed = gathering{}, nil // scratch memory is not shared
 	return &k

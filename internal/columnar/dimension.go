@@ -23,8 +23,6 @@ func (t *Table) Grow() {
 func (t *Table) Redefine(dim int, allocatable func(node int) int64) {
 	// Levels have what is free and what their residents take. Of this dimension these
 	// take nothing.
-	t.journal.forget()
-	t.youngest.redefine(dim, allocatable)
 	for node := range t.rows {
 		delta := allocatable(node) - t.free.at(node, dim)
 		if delta == 0 {
@@ -50,7 +48,6 @@ func (t *Table) Take(node int, ref int32, dim int, amount int64) {
 		h.requests = append(h.requests, make([]int64, max(dim-len(h.requests), 0))...)
 		h.requests[dim-1] += amount
 		t.held.sums[dim][node] += amount
-		t.journal.note(node)
 		return
 	}
 	r := &t.rows[node]

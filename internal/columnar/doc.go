@@ -12,15 +12,13 @@
 //
 // # Search
 //
-// [Table.Search] first tries the youngest residents of the lowest priority as single victims:
-// nothing is cheaper.
-//
-// Then it goes through the levels from the lowest up, and in each by the number of
+// [Table.Search] goes through the levels from the lowest up, and in each by the number of
 // victims that a node takes at least: what is available with its one, two and more largest
 // residents gone is known, in a code of which a block of nodes is compared in sixteen steps
 // (prospects). Blocks without such a node are skipped unseen. Of the others only those that
 // could beat the best so far are evaluated: the greedy reprieve, in plain arithmetic, which
-// ends as soon as it comes to more victims than the best has.
+// ends as soon as it comes to more victims than the best has. Where a caller's hooks have a say,
+// [Query.Decide] has the last word on these nodes.
 //
 // Invariants, each with its proof in docs/engine.md:
 //

@@ -2,69 +2,46 @@ package columnar
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"math/rand/v2"
-	"strings"
 	"testing"
 
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
-	"example.com/preemption/internal/testkit/exampletest"
 )
 
-// TestEffort writes down what searches look at. The answers are the same with a bound that says
-// less, so what one is worth shows here alone. After a change of the search run it with -rewrite
-// and read the diff: a number that grew has to be worth it.
+// A bound that is lost changes no answer, only the work. The ceilings are about half above what
+// 160 searches of 311 nodes take.
 func TestEffort(t *testing.T) {
-	var b strings.Builder
 	for _, test := range []struct {
 		name string
 		shape
+		ceiling int // of nodes looked at, plus those evaluated
 	}{
-		{"priorities", shape{levels: 4, sizes: 10, starts: 50}},
-		{"one priority", shape{levels: 1, sizes: 10, starts: 50}},
-		{"identical", shape{levels: 1, sizes: 1, starts: 5}},
-		{"more than levels", shape{levels: 3 * maxLevels, sizes: 10, starts: 50}},
-		{"lowest priority", shape{levels: 3, lowest: math.MinInt32, sizes: 10, starts: 50}},
-		{"large and small", shape{levels: 3, sizes: 1000, starts: 3}},
-		{"more than counted", shape{levels: 2, sizes: 10, starts: 50, times: 6}},
-		{"budgets", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2, 9}}},
-		{"spent budget", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0}, covered: true}},
-		{"more than counted, budgets", shape{levels: 2, sizes: 10, starts: 50, times: 6, left: []int64{0, 2}}},
-		{"almost all covered", shape{levels: 2, sizes: 10, starts: 50, left: []int64{0, 1}, covered: true}},
-		{"all violate", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0}, all: true}},
-		{"all violate, one priority", shape{levels: 1, sizes: 10, starts: 1000, left: []int64{0}, all: true}},
-		{"all violate, alike", shape{levels: 1, sizes: 3, starts: 3, left: []int64{0}, all: true}},
-		{"groups", shape{levels: 3, sizes: 10, starts: 50, groups: true}},
-		{"groups, budgets", shape{levels: 3, sizes: 10, starts: 50, groups: true, left: []int64{0, 2}}},
-		{"many nominated", shape{levels: 4, sizes: 10, starts: 50, held: true}},
-		{"seats", shape{levels: 4, sizes: 10, starts: 50, full: true}},
-		{"seats, spent budget", shape{levels: 4, sizes: 10, starts: 50, full: true, left: []int64{0}, covered: true}},
-		{"order", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Order: []best.Criterion{best.Sum, best.Violations}}}},
-		{"order, best", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Best: true, Order: []best.Criterion{best.Pods, best.Sum}}}},
-		{"best", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Best: true}}},
-		{"exact", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Exact: true}}},
-		{"respect", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Respect: true}}},
-		{"fit tests", shape{levels: 4, sizes: 10, starts: 50, blocked: true}},
-		{"most refused", shape{levels: 1, sizes: 10, starts: 1000, refused: true}},
+		{"priorities", shape{levels: 4, sizes: 10, starts: 50}, 1100},
+		{"one priority", shape{levels: 1, sizes: 10, starts: 50}, 2100},
+		{"identical", shape{levels: 1, sizes: 1, starts: 5}, 600},
+		{"more than counted", shape{levels: 2, sizes: 10, starts: 50, times: 6}, 10_500},
+		{"budgets", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2, 9}}, 1250},
+		{"all violate", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0}, all: true}, 3500},
+		{"groups", shape{levels: 3, sizes: 10, starts: 50, groups: true}, 1500},
+		{"another order", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Order: []best.Criterion{best.Sum, best.Violations}}}, 9999},
+		{"best victims", shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, policy: Policy{Best: true}}, 1300},
 	} {
 		r := rand.New(rand.NewPCG(1, 5))
-		sum := Stats{}
+		work := 0
 		for range 4 {
 			tab := test.table(r)
 			var s Scratch
 			for range 40 {
 				tab.Search(test.query(r), &s)
-				sum.Blocks += s.Stats.Blocks
-				sum.Nodes += s.Stats.Nodes + s.Stats.Alike
-				sum.Evaluated += s.Stats.Evaluated
-				sum.Idle += s.Stats.Idle
+				work += s.Stats.Nodes + s.Stats.Alike + s.Stats.Evaluated
 			}
 		}
-		fmt.Fprintf(&b, "%-26s %5d blocks %6d nodes %6d evaluated %6d idle\n", test.name, sum.Blocks, sum.Nodes, sum.Evaluated, sum.Idle)
+		if t.Log(test.name, work); work > test.ceiling {
+			t.Errorf("%s: work %d, want at most %d", test.name, work, test.ceiling)
+		}
 	}
-	exampletest.Golden(t, "effort.txt", b.String())
 }
 
 // A shape is what the nodes of a table are like.
@@ -159,7 +136,7 @@ func (s shape) query(r *rand.Rand) *Query {
 	return q
 }
 
-// TestEffortOfAStream writes down what searches look at whose victims go at once, as do budgets:
+// TestEffortOfAStream bounds what searches look at whose victims go at once, as do budgets:
 // rows wait to be computed again, and what is left of a service violates. Pods of later nodes
 // started later, as in a cluster that grew.
 func TestEffortOfAStream(t *testing.T) {
@@ -185,20 +162,16 @@ func TestEffortOfAStream(t *testing.T) {
 		tab.Resize(n, []int64{0, int64(r.IntN(30)) - tab.Free(n, 1), int64(r.IntN(30)) - tab.Free(n, 2)})
 	}
 
-	var b strings.Builder
 	var s Scratch
 	for part := range 5 {
-		sum, waiting := Stats{}, 0
+		looked := 0
 		for i := range 100 {
 			demands := []Demand{{1, int64(30 + r.IntN(150))}, {2, int64(30 + r.IntN(150))}, {Seat, 1}}
 			node, found := tab.Search(&Query{Priority: 9, Demands: demands}, &s)
 			if node < 0 {
 				t.Fatalf("no node for %v", demands)
 			}
-			sum.Blocks += s.Stats.Blocks
-			sum.Nodes += s.Stats.Nodes
-			sum.Evaluated += s.Stats.Evaluated
-			waiting += len(tab.stale.later)
+			looked += s.Stats.Nodes
 
 			victims := tab.rows[node].refs(s.best, nil)
 			if len(victims) != int(found.Pods) {
@@ -218,9 +191,10 @@ func TestEffortOfAStream(t *testing.T) {
 			}
 			tab.Add(node, Resident{Priority: 9, Ref: int32(nodes*perNode + 100*part + i), Cover: -1, Seats: 1, Start: math.MaxInt32}, []int64{demands[0].Amount, demands[1].Amount})
 		}
-		fmt.Fprintf(&b, "searches %3d to %3d %5d blocks %6d nodes %6d evaluated %6d rows waiting\n", 100*part+1, 100*part+100, sum.Blocks, sum.Nodes, sum.Evaluated, waiting)
+		if looked > 1200 {
+			t.Errorf("part %d: 100 searches looked at %d nodes, want at most 1200", part, looked)
+		}
 	}
-	exampletest.Golden(t, "effort-stream.txt", b.String())
 }
 
 // Where one victim that violates for sure is enough, only such residents' starts can

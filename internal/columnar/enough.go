@@ -89,14 +89,6 @@ func pushLess(word uint64, a, b int64) uint64 {
 	return word
 }
 
-// times multiplies amounts that are not negative, and stops at the largest.
-func times(a, n int64) int64 {
-	if a > 0 && n > math.MaxInt64/a {
-		return math.MaxInt64
-	}
-	return a * n
-}
-
 // sum adds b, which is not negative, and stops at the largest.
 func sum(a, b int64) int64 {
 	if a > math.MaxInt64-b {
@@ -122,16 +114,6 @@ func (x *search) mayHaveEnough(p *plane, block int, violations int64) bool {
 		}
 	}
 	return true
-}
-
-// hasRoom reports whether a node has room with no resident evicted.
-func (x *search) hasRoom(node int) bool {
-	for _, d := range x.Demands {
-		if x.free.at(node, d.Dim) < d.Amount {
-			return false
-		}
-	}
-	return x.besideHeld(&x.free, node, 0)
 }
 
 // madeUpIn returns in which lanes of a mask the largest make up for what is

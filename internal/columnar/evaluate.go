@@ -8,15 +8,15 @@ import (
 )
 
 // The reprieve of one node, resident by resident. greedy.go finds the same by a look at
-// few of them, unless ports, Eligible or a judge have a say.
+// few of them, unless ports or Eligible have a say.
 
 // reprieve goes through all residents of lower priority: all go, and as many as
-// possible are put back, as kube-scheduler does it. The judge, if any, is asked
-// beside arithmetic. It leaves in x.evicted those that go, most important first.
+// possible are put back, as kube-scheduler does it.
+// It leaves in x.evicted those that go, most important first.
 //
 // Invariant: slack has what is available beside the preemptor, by demand, with those
 // evicted and those not tried yet gone. It is never negative.
-func (x *search) reprieve(node int, judge Judge) (violations int64) {
+func (x *search) reprieve(node int) (violations int64) {
 	x.Stats.Evaluated++
 	r := &x.rows[node]
 	from := r.below(x.Priority)
@@ -38,27 +38,14 @@ func (x *search) reprieve(node int, judge Judge) (violations int64) {
 		x.slack = append(x.slack, have-need)
 	}
 
-	// The judge's dry run begins with all residents there.
-	if judge != nil {
-		for i := from; i < len(r.residents); i++ {
-			if !x.isSpared(i) {
-				judge.Remove(r.residents[i].ref)
-			}
-		}
-		if !judge.Fits() {
-			return impossible
-		}
-	}
-
-	// Violators are put back first. More violations than the best has settle it, but
-	// for a judge to come, which might come to fewer.
-	// A policy may count otherwise, or compare otherwise, so it goes on to the end.
+	// Violators are put back first. More violations than the best has settle it, unless a
+	// policy or Decide may come to another count.
 	most := int64(math.MaxInt64)
-	if (x.Judge == nil || judge != nil) && !x.Policy.Exact && !x.Policy.Best && x.Policy.Order == nil {
+	if x.settledByLess() {
 		most = x.bestScore.Violations
 	}
 	for place := len(v.indices) - 1; place >= 0; place-- {
-		if !x.putBack(r, node, int(v.indices[place]), judge) {
+		if !x.putBack(r, node, int(v.indices[place])) {
 			if violations += v.podsOf(place); violations > most {
 				return impossible
 			}
@@ -73,7 +60,7 @@ func (x *search) reprieve(node int, judge Judge) (violations int64) {
 			continue
 		}
 		if !x.isSpared(i) {
-			x.putBack(r, node, i, judge)
+			x.putBack(r, node, i)
 		}
 	}
 
@@ -145,10 +132,9 @@ func (x *search) emptied(node, from, dim int) int64 {
 
 // putBack keeps resident i if the preemptor still fits beside it; if not it is
 // evicted.
-func (x *search) putBack(r *row, node, i int, judge Judge) bool {
+func (x *search) putBack(r *row, node, i int) bool {
 	slack := x.slack[:len(x.Demands)]
 
-	// Arithmetic first. The judge hears of every resident, and may refuse more.
 	room := true
 	for j, d := range x.Demands {
 		if x.request(r, i, d.Dim) > slack[j] {
@@ -158,9 +144,6 @@ func (x *search) putBack(r *row, node, i int, judge Judge) bool {
 	}
 	if room && x.Blocked != nil {
 		room = !x.Blocked(node, r.residents[i].ref)
-	}
-	if judge != nil {
-		room = judge.PutBack(r.residents[i].ref, room)
 	}
 	if !room {
 		x.evicted = append(x.evicted, int32(i))

@@ -8,27 +8,10 @@ import (
 	"example.com/preemption/internal/score"
 )
 
-// A stubborn judge refuses to let one resident stay.
-type stubborn struct {
-	node int
-	ref  int32
-}
-
-func (j *stubborn) Begin(int, bool) bool { return true }
-
-func (j *stubborn) Accepts(node int, evicted []int32, _ bool) bool {
-	return node != j.node || slices.Contains(evicted, j.ref)
-}
-
-func (j *stubborn) Remove(int32) {}
-func (j *stubborn) Fits() bool   { return true }
-
-func (j *stubborn) PutBack(ref int32, room bool) bool { return room && ref != j.ref }
-
-// What a judge refuses leaves room for others: a node may take fewer violations with it
+// What a filter refuses leaves room for others: a node may take fewer violations with it
 // than arithmetic alone comes to, so those are no reason to pass over the node. So it is
 // whether a resident can be in the way or not.
-func TestJudgesMayCostFewerViolations(t *testing.T) {
+func TestFiltersMayCostFewerViolations(t *testing.T) {
 	for name, blocked := range map[string]func(int, int32) bool{
 		"arithmetic": nil,
 		"ports":      func(int, int32) bool { return false },
@@ -48,15 +31,19 @@ func TestJudgesMayCostFewerViolations(t *testing.T) {
 			under(1, 2, 1, 2, 0)
 			under(1, 3, 1, 2, 0)
 
-			judge := &stubborn{node: 1, ref: 1}
-			q := Query{Priority: 10, Demands: []Demand{{1, 4}, {Seat, 1}}, Judge: judge, Blocked: blocked}
-			var scratch Scratch
-			node, found := tab.Search(&q, &scratch)
-			if want := (score.Score{Violations: 1, Top: 3, Sum: score.Weight(3), Pods: 1, Highest: 3}); node != 1 || found != want {
-				t.Fatalf("Search = %d, %+v; want node 1, %+v", node, found, want)
+			want := score.Score{Violations: 1, Top: 3, Sum: score.Weight(3), Pods: 1, Highest: 3}
+			decide := func(node int, p *Proposal) (score.Score, bool) {
+				if node == 0 {
+					return score.Score{Violations: 1, Top: 5, Sum: score.Weight(5), Pods: 1, Highest: 5}, true
+				}
+				if !slices.Equal(p.Refs, []int32{2, 3}) || p.Violations != 2 {
+					t.Errorf("proposal %+v, want pods 2 and 3 with two violations", p)
+				}
+				return want, true // pod 1 alone
 			}
-			if got := tab.Evicted(node, &scratch, nil); !slices.Equal(got, []int32{1}) {
-				t.Errorf("evicted %d, want pod 1 alone", got)
+			q := Query{Priority: 10, Demands: []Demand{{1, 4}, {Seat, 1}}, Verify: VerifyProposal, Decide: decide, Blocked: blocked}
+			if node, found := tab.Search(&q, new(Scratch)); node != 1 || found != want {
+				t.Fatalf("Search = %d, %+v; want node 1, %+v", node, found, want)
 			}
 		})
 	}

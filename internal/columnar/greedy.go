@@ -16,8 +16,7 @@ import (
 type shortage struct {
 	dim     int
 	missing int64 // what evictions have to make up for
-	// Set by cut, about the residents from the first victim on; in the grains of the row where
-	// it goes by pair.
+	// Set by cut, about the residents from the first victim on.
 	toReach           int64 // what is missing
 	slack             int64 // what they make available beyond that
 	largest, smallest int64 // of their requests
@@ -33,7 +32,7 @@ type shortage struct {
 // would not be the best.
 func (x *search) greedy(node int) (violations int64) {
 	if x.Blocked != nil || x.Spared != nil {
-		return x.reprieve(node, nil)
+		return x.reprieve(node)
 	}
 
 	// Where nothing is missing a resident of lower priority has to be there all the same:
@@ -164,7 +163,7 @@ func (x *search) giveUpOthers(r *row, node int, v *violators) {
 // settledByLess reports whether a node is settled as soon as its victims are
 // worse than the best: no others will be asked for.
 func (x *search) settledByLess() bool {
-	return x.bestNode != none && x.Judge == nil && x.Policy.IsZero()
+	return x.bestNode != none && x.Verify == VerifyNone && x.Policy.IsZero()
 }
 
 // shortages finds what is missing with no resident gone. It reports false if that is

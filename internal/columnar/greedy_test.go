@@ -39,7 +39,7 @@ func TestGreedyIsItsDefinition(t *testing.T) {
 				ranges++
 			}
 			for n := range tab.Nodes() {
-				if x.hasRoom(n) {
+				if x.FitsOn(x.Query, x.Scratch, n) {
 					continue
 				}
 				found, ok := x.clearFully(n)

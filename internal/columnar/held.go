@@ -76,7 +76,6 @@ func (t *Table) Release(node int, ref int32) {
 
 // holds sums up that a pod more is held on a node (sign +1), or one less (-1).
 func (t *Table) holds(node int, requests []int64, sign int64) {
-	t.journal.note(node)
 	t.held.sums[Seat][node] += sign
 	for d, q := range requests {
 		t.held.sums[d+1][node] += sign * q

@@ -127,9 +127,6 @@ func (t *Table) levelFor(priority int32) int {
 	if k < len(t.levels) && t.levels[k].low <= priority {
 		return k
 	}
-	if k == 0 {
-		t.youngest.clear() // nobody has the new lowest priority yet
-	}
 	if len(t.levels) < t.mostLevels {
 		t.found(k, priority)
 		return k
@@ -255,7 +252,6 @@ func (t *Table) Relay() {
 		t.refreshBlock(b, gathered)
 	}
 	t.loosen(false)
-	t.findYoungest()
 }
 
 func (t *Table) loosen(loose bool) {

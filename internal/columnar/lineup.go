@@ -59,13 +59,7 @@ const none = -1
 // those behind it, makes up for what is missing; none if all together that may go do not.
 // Those before it stay and it goes, whatever becomes of those behind it.
 func (x *search) cut(l *lineup) int {
-	place := none
-	if x.isPair(l.row) {
-		p := x.pairOf(l)
-		place = p.cut()
-	} else {
-		place = x.cutAny(l)
-	}
+	place := x.cutAny(l)
 
 	// Those before it may go no more than it may.
 	if place != none && !x.allMayGo && l.row.priorities[l.at(place)] >= x.Priority {
@@ -77,13 +71,7 @@ func (x *search) cut(l *lineup) int {
 // takeFrom evicts, from the first victim on, what does not fit into the slack. It
 // reports false if that takes more victims than there may be.
 func (x *search) takeFrom(l *lineup, first int, most int64) bool {
-	if !x.mayDo(first, most) {
-		return false
-	}
-	if x.isPair(l.row) {
-		return x.takePair(l, first, most)
-	}
-	return x.takeAny(l, first, most)
+	return x.mayDo(first, most) && x.takeAny(l, first, most)
 }
 
 // mayDo reports whether so many victims could be enough, from the first one on: they have to
@@ -104,7 +92,7 @@ func (x *search) mayDo(first int, victims int64) bool {
 }
 
 // exceeds reports whether so many times an amount is more than a limit. None of them may be
-// negative. Unlike times it needs no division.
+// negative.
 func exceeds(amount, times, limit int64) bool {
 	high, low := bits.Mul64(uint64(amount), uint64(times))
 	return high > 0 || low > uint64(limit)
@@ -117,7 +105,7 @@ func (x *search) begun() {
 	}
 }
 
-// cutAny is cut for any dimensions, the seats among them.
+// cutAny is cut without regard to the preemptor's priority.
 func (x *search) cutAny(l *lineup) int {
 	for j := range x.short {
 		s := &x.short[j]
@@ -139,7 +127,7 @@ func (x *search) cutAny(l *lineup) int {
 	return none
 }
 
-// takeAny is takeFrom for any dimensions.
+// takeAny is takeFrom without the quick test of mayDo.
 func (x *search) takeAny(l *lineup, first int, most int64) bool {
 	x.begun()
 	victims := int64(0)

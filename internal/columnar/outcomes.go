@@ -80,8 +80,7 @@ func (x *search) fewEnough(block int, mask uint64, violations int64) uint64 {
 		lane := bits.TrailingZeros64(m)
 		node := block*blockSize + lane
 		enough := nodes[node][most-1].Load()
-		// One that looks ahead keeps the node's score, which takes less to find and tells more.
-		if enough == 0 && x.outcomesFound < foundAtOnce && !x.memory.looksAhead {
+		if enough == 0 && x.outcomesFound < foundAtOnce {
 			x.outcomesFound++
 			x.findOutcome(&nodes[node], &x.rows[node], violations > 0)
 			enough = nodes[node][most-1].Load()

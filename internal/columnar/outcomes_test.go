@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // What may be missing for so many victims to do is found as the definition says: if a resident
@@ -93,8 +94,9 @@ func smallestFirst(t *Table, node int, residents []int, dim int) (requests []int
 // Searches that ask for outcomes from the first node on find what evaluating every node finds,
 // however rows and budgets change between them.
 func TestOutcomesRuleOutNothingBetter(t *testing.T) {
+	t.Parallel()
 	found, cleared, violating := 0, 0, 0
-	for seed := range uint64(600) {
+	for seed := range uint64(size.Of(120, 600)) {
 		r := rand.New(rand.NewPCG(seed, 22))
 		s := shape{
 			levels: 1 + r.IntN(3), sizes: 1 + r.IntN(30), starts: 1 + r.IntN(50), nodes: 1 + r.IntN(2*blockSize), times: 1 + r.IntN(5),
@@ -166,7 +168,7 @@ func TestOutcomesRuleOutNothingBetter(t *testing.T) {
 			}
 		}
 	}
-	if found < 5000 || cleared < 1000 || violating < 200 {
+	if found < size.Of(1000, 5000) || cleared < size.Of(200, 1000) || violating < size.Of(40, 200) {
 		t.Errorf("%d outcomes found, %d searches that found a node, %d with violations, want more", found, cleared, violating)
 	}
 	t.Logf("%d outcomes, %d searches that found a node, %d with violations", found, cleared, violating)

@@ -42,6 +42,9 @@ type policyScratch struct {
 // impossible stands in the place of the number of violations where a node cannot be cleared.
 const impossible = -1
 
+// undecided stands there when the search for the best set ran out of steps.
+const undecided = -2
+
 // clearNode finds out how many violations clearing a node takes.
 func (x *search) clearNode(node int) (violations int64) {
 	switch {
@@ -183,7 +186,7 @@ func (x *search) respect(node int) (violations int64) {
 	// None of the others violates, so there is one pass, most important first.
 	for i := from; i < len(r.residents); i++ {
 		if !stays[i] && !x.isSpared(i) {
-			x.putBack(r, node, i, nil)
+			x.putBack(r, node, i)
 		}
 	}
 	return 0
@@ -250,16 +253,7 @@ func (x *search) solve(node int) (violations int64) {
 	// fallback of their own: both ways of deciding give the same answer then.
 	found, _ := s.solver.Solve(p) // without an oracle there is no error
 	if !found.Exact {
-		cost, goes, ok := x.Hard(node)
-		if !ok {
-			return impossible
-		}
-		for _, i := range s.asked {
-			if goes(r.residents[i].ref) {
-				x.evicted = append(x.evicted, i)
-			}
-		}
-		return cost.Violations
+		return undecided
 	}
 	if !found.Found {
 		return impossible
@@ -324,25 +318,23 @@ func (x *search) coverUnits(r *row) {
 	}
 }
 
-// searchEvery looks at every node: in an order of criteria other than the usual
-// one levels do not come in the order of what they cost. A bound by criteria
-// one by one spares most of the work.
+// searchEvery takes a bound of every node. It serves where the levels do not come in the order
+// of their cost: with another order of the criteria, or of the victims.
 func (x *search) searchEvery() {
-	// Every bound is over all residents up to the top level, with violations allowed.
 	for node := range x.rows {
 		if !x.possible(node) || !x.besideHeld(&x.levels[x.top].clean, node, 1) {
 			continue
 		}
-		if bound := x.plainBound(node); x.bestNode != none && x.compare(&bound, &x.bestScore) > 0 {
-			continue
+		if bound, ok := x.plainBound(node); ok && x.beats(&bound, node) {
+			x.evaluate(node, 0, nil)
 		}
-		x.evaluate(node, 0, nil)
 	}
 }
 
 // plainBound returns a score of which no criterion is worse than in any set that
-// clears the node.
-func (x *search) plainBound(node int) score.Score {
+// clears the node; in the default order, one that is no worse as a whole. It reports false if
+// there is no such set.
+func (x *search) plainBound(node int) (bound score.Score, ok bool) {
 	// It takes one pod at least, more if the largest requests say so. Requests of
 	// residents that surely violate are not among them, so where there are any the
 	// number says nothing.
@@ -357,16 +349,33 @@ func (x *search) plainBound(node int) score.Score {
 			pods = max(pods, int64(x.prospectsOf(x.top).fewest(node, d.Dim, x.need(node, d))))
 		}
 	}
-	bound := score.Score{Violations: violations, Pods: pods, Start: score.Never}
+	bound = score.Score{Violations: violations, Pods: pods, Start: score.Never}
 
 	// Own priorities that are not the effective ones may be as low as they like.
 	if r.odd > 0 {
 		bound.Top = math.MinInt64
-		return bound
+		return bound, true
+	}
+	if len(r.residents) == 0 || !x.shortages(node) {
+		return bound, false
 	}
 
-	// No resident of the table has a lower priority.
-	bound.Top = int64(x.levels[0].low)
-	bound.Sum = times(score.Weight(x.levels[0].low), pods)
-	return bound
+	// Some victim is at least as important as the first victim of the greedy.
+	line, first := everybody(r), 0
+	if len(x.short) > 0 {
+		if first = x.cut(&line); first == none {
+			return bound, false
+		}
+	}
+	lowest, highest := r.priorities[line.at(0)], r.priorities[line.at(first)]
+	bound.Top, bound.Sum = int64(highest), score.Weight(highest)+(pods-1)*score.Weight(lowest)
+	if x.Reordered {
+		bound.Top = int64(lowest) // any victim may be listed first
+	}
+
+	// With that sum and that number no victim has a higher priority, and that one counts for the start.
+	if x.Policy.Order == nil && r.grouped == 0 {
+		bound.Start = r.residents[line.at(first)].start
+	}
+	return bound, true
 }

@@ -22,34 +22,35 @@ type Query struct {
 	// Spared reports whether a resident of lower priority may not go all the same.
 	// Nil: all may.
 	Spared func(node int, ref int32) bool
-	// Judge has a say beside arithmetic. Nil: arithmetic is all there is. It has none
-	// with a Policy.
-	Judge  Judge
 	Policy Policy
-	// Hard decides on a node whose search for the best set had to end early. It says
-	// what clearing the node costs and which residents go.
-	Hard func(node int) (found score.Score, goes func(ref int32) bool, ok bool)
-	// Kind is the same, and not zero, for queries to which Open answers alike and Self
-	// alike for all pods held, so that what one found out the next need not.
-	Kind int64
+
+	// Decide evaluates a node with what the table does not know, and returns the cost of its
+	// victims, which the caller keeps. They may be any set that makes room by arithmetic: the
+	// search's bounds hold for all of these. It is asked as Verify says, and about nodes whose
+	// search for the best set ran out of steps.
+	Decide func(node int, p *Proposal) (found score.Score, ok bool)
+	Verify Verification
+	// Reordered says that Decide may list victims in any order. It needs VerifyAll.
+	Reordered bool
+	// Ties has Decide asked about every node that is as good as the best, so that the caller can
+	// choose among them. It needs a Verify.
+	Ties bool
 }
 
-// A Judge has the last word on nodes that arithmetic can clear, where something
-// that the table does not know has a say. It can only refuse what arithmetic
-// accepts. Residents are given by their references.
-type Judge interface {
-	// Begin turns to a node, with every resident in place, and reports whether it is
-	// in question at all. Room tells whether arithmetic has room for the preemptor
-	// with no resident evicted.
-	Begin(node int, room bool) bool
-	// Accepts reports whether the judge lets stay what arithmetic keeps. If not,
-	// every resident is in place again, and it goes one by one.
-	Accepts(node int, evicted []int32, grouped bool) bool
-	// Remove takes a resident out, Fits asks about what is left, and PutBack puts a
-	// resident back unless arithmetic has no room beside it or the judge refuses it.
-	Remove(ref int32)
-	Fits() bool
-	PutBack(ref int32, room bool) bool
+// A Verification says how much of a node's evaluation is left to [Query.Decide].
+type Verification uint8
+
+const (
+	VerifyNone     Verification = iota // arithmetic is final
+	VerifyProposal                     // arithmetic proposes victims
+	VerifyAll                          // arithmetic only bounds the cost; the proposal is nil
+)
+
+// A Proposal is what arithmetic evicts on a node. It is valid during the call of Decide.
+type Proposal struct {
+	Refs       []int32 // most important first
+	Violations int64
+	Grouped    bool // a group has a share of the node
 }
 
 // A Demand is an amount of more than zero in one dimension.
@@ -87,10 +88,7 @@ type Scratch struct {
 	charged  []int32 // budgets to restore in left
 	stamp    []bool
 	allowed  []int32 // by cover, plus two: what allows returns; 0 if not looked at
-	refs     []int32
+	proposal Proposal
 	spared   []bool // by resident, during an evaluation
-	memory   memory
-	open     openStarts
 	policies policyScratch
-	fetched  uint32 // means nothing: what fetch reads has to go somewhere
 }

@@ -116,10 +116,8 @@ func (t *Table) TouchCovered(node int, cover int32) {
 	}
 }
 
-// mark has what is stale of a row computed by the next query. The journal hears of it too,
-// since a search that remembers the row's answer must not.
+// mark has what is stale of a row computed by the next query.
 func (t *Table) mark(node int, what part) {
-	t.journal.note(node)
 	r := &t.rows[node]
 	t.stale.add(node, &what)
 	if !r.waits {
@@ -130,7 +128,6 @@ func (t *Table) mark(node int, what part) {
 
 // markLater is mark for what can wait.
 func (t *Table) markLater(node int, what part) {
-	t.journal.note(node)
 	r := &t.rows[node]
 	t.stale.add(node, &what)
 	if !r.waits && !r.waitsLong {
@@ -174,7 +171,6 @@ func (t *Table) settleUpTo(later int) {
 		t.rows[node].waitsLong = false
 	}
 	s.later = s.later[:n]
-	t.refillYoungest()
 	s.waiting.Store(false)
 }
 
@@ -195,8 +191,7 @@ func (t *Table) widenStale() {
 	}
 }
 
-// refresh computes what of a row is stale. It takes O(residents + levels), and moves the list of
-// the youngest for each resident that is among them.
+// refresh computes what of a row is stale. It takes O(residents + levels).
 func (t *Table) refresh(node int, stale part) {
 	// All residents are gathered once, whatever is stale, as each level sums up those
 	// below it. Only what is stale is written: planes keep their extremes at each write.
@@ -232,7 +227,6 @@ func (t *Table) refresh(node int, stale part) {
 	if stale.spent {
 		t.setSpent(node, g)
 	}
-	t.enterYoungest(node)
 }
 
 // refreshBlock computes what follows from the rows of a block, in levels that are laid

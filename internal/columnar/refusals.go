@@ -1,6 +1,7 @@
 package columnar
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -29,8 +30,9 @@ type refused struct {
 const mostQuestions = 1000
 
 // Of returns which of so many nodes refuse. It must not be modified. Refuses is asked about
-// all nodes the first time, and later about those that came or changed.
-func (r *Refusals) Of(q Question, nodes int, refuses func(node int) bool) NodeSet {
+// all nodes the first time, and later about those that came or changed. If the context
+// ends before that is done it returns nil.
+func (r *Refusals) Of(ctx context.Context, q Question, nodes int, refuses func(node int) bool) NodeSet {
 	r.lock.Lock()
 	known, ok := r.kept[q]
 	r.lock.Unlock()
@@ -41,13 +43,17 @@ func (r *Refusals) Of(q Question, nodes int, refuses func(node int) bool) NodeSe
 	// Nobody waits meanwhile: who asks for the same finds the same.
 	known.nodes = slices.Clone(known.nodes)
 	if !ok {
-		for i := range nodes {
+		for i := 0; i < nodes && ctx.Err() == nil; i++ {
 			known.nodes.Set(i, refuses(i))
 		}
 	} else {
-		for _, i := range r.changed[known.followed:] {
-			known.nodes.Set(int(i), refuses(int(i)))
+		for k := known.followed; k < len(r.changed) && ctx.Err() == nil; k++ {
+			i := int(r.changed[k])
+			known.nodes.Set(i, refuses(i))
 		}
+	}
+	if ctx.Err() != nil {
+		return nil
 	}
 	known.followed = len(r.changed)
 

@@ -18,7 +18,6 @@ type row struct {
 	spent     int32   // residents that surely violate
 	waits     bool    // for what is stale to be computed, among the rows that a query computes
 	waitsLong bool    // among those that it may leave to others
-	young     bool    // some of its residents may be listed among the youngest
 }
 
 // resident is what a row keeps of a Resident beside its priority and requests.

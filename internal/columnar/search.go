@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
 )
 
@@ -24,6 +25,7 @@ type search struct {
 	allMayGo         bool  // no resident has the preemptor's priority, or a higher one
 	bestNode         int   // -1: none yet
 	bestScore        score.Score
+	improvements     int // how often the best has changed
 }
 
 // Fits calls yield with the nodes that have room for the preemptor with no resident
@@ -51,7 +53,8 @@ func (t *Table) FitsOn(q *Query, s *Scratch, node int) bool {
 }
 
 // Search returns the node that is the best to clear, -1 if none can be cleared.
-// It finds the least score over all nodes, and of equals the least node.
+// It finds the least score over all nodes, and of equals the least node. With Ties the
+// caller has seen the best nodes in Decide, and the node returned is beyond the last.
 func (t *Table) Search(q *Query, s *Scratch) (node int, found score.Score) {
 	t.settle()
 	x := search{Table: t, Query: q, Scratch: s, bestNode: -1, bestScore: score.Worst}
@@ -59,27 +62,21 @@ func (t *Table) Search(q *Query, s *Scratch) (node int, found score.Score) {
 	if x.top < 0 || x.hopeless() {
 		return -1, score.Worst
 	}
-	if !x.recall() {
-		x.searchAll()
-		x.conclude()
-	}
+	x.searchAll()
 	return x.bestNode, x.bestScore
 }
 
 // searchAll looks for the best node, up to the top level.
 func (x *search) searchAll() {
-	if x.Policy.Order != nil {
+	if !x.byLevels() {
 		x.searchEvery()
 		return
 	}
 
-	// Nodes that no bound holds for, then those that need no violation: with one of the
-	// youngest for a victim, and by level. Most searches end with the first level.
+	// Nodes that no bound holds for, then those that need no violation, by level.
+	// Most searches end with the first level.
 	if x.odd > 0 {
 		x.searchOdd()
-	}
-	if x.searchYoungest() {
-		return
 	}
 	x.searchLevels(0)
 	if x.Table.spent == 0 || x.Policy.Respect || x.bestScore.Violations == 0 {
@@ -96,6 +93,12 @@ func (x *search) searchAll() {
 	if left {
 		x.searchRest()
 	}
+}
+
+// byLevels reports whether the levels come in the order of what their nodes cost.
+func (x *search) byLevels() bool {
+	order := x.Policy.Order
+	return !x.Reordered && (order == nil || x.Ties && slices.Equal(order, best.Default[:len(order)]))
 }
 
 // mostViolations is up to how many violations nodes are sorted by their number.
@@ -155,7 +158,7 @@ func (x *search) begin() {
 	x.Stats = Stats{}
 	x.top = x.topLevel()
 	x.allMayGo = x.top >= 0 && x.top == len(x.levels)-1 && x.levels[x.top].high < x.Priority
-	x.plain = x.Judge == nil && x.Blocked == nil && x.Spared == nil && !x.Policy.Best && !x.Policy.Respect
+	x.plain = x.Verify == VerifyNone && x.Blocked == nil && x.Spared == nil && !x.Policy.Best && !x.Policy.Respect
 	x.openFirst = !x.plain
 	x.outcomesTell = x.hasOutcomes()
 	x.closed = slices.Grow(x.closed[:0], x.blocks())[:x.blocks()]
@@ -237,20 +240,17 @@ func (x *search) searchLanes(block int, mask uint64, starts *lanes, k int, viola
 	if mask = x.fewEnough(block, mask, violations); mask == 0 {
 		return
 	}
-	if bits.OnesCount64(mask) >= fewToFetch {
-		x.fetch(block, mask, violations)
-	}
 	mask = x.unlikeBest(block, mask)
 
 	// The node whose victims may have started the latest comes first: often none of the
 	// others can beat it then. Where the start decides, so it is with those that are left.
-	lane, beaten := latestLane(starts, mask), none
+	lane, seen := latestLane(starts, mask), 0
 	for mask != 0 {
 		mask &^= 1 << lane
 		x.searchLane(block, lane, k, violations, decides && pods == 1)
-		if x.bestNode != beaten {
+		if x.improvements != seen {
 			mask, decides = x.lateEnough(mask, starts, block, k, violations, pods)
-			beaten = x.bestNode
+			seen = x.improvements
 			x.mostVictims = x.victimsToWin(k, violations)
 			mask = x.fewEnough(block, mask, violations)
 			mask = x.unlikeBest(block, mask)
@@ -314,35 +314,24 @@ func (x *search) worse(bound *score.Score, node int) bool {
 // evaluate finds out what clearing a node costs, once. It takes at least so many
 // violations, and by the bound, unless that is nil, it may cost less than the best so far.
 func (x *search) evaluate(node int, violations int64, bound *score.Score) {
-	if x.recording() {
-		x.remember(node)
-		return
-	}
 	x.close(node)
 	x.violated = violations
-	if bound != nil && x.worseFrom(node, bound) {
+	if bound != nil && x.worseFrom(node, bound) || x.openFirst && !x.isOpen(node) || x.Spared != nil && !x.enoughEligible(node) {
 		return
 	}
-	if x.openFirst && !x.isOpen(node) || x.Judge != nil && !x.Judge.Begin(node, x.hasRoom(node)) {
-		return
-	}
-	violations = x.clearNode(node)
-	if violations != impossible && x.Judge != nil {
-		x.refs = x.rows[node].refs(x.evicted, x.refs[:0])
-		if !x.Judge.Accepts(node, x.refs, x.rows[node].grouped > 0) {
-			violations = x.reprieve(node, x.Judge)
-		}
+	violations = undecided
+	if x.Verify != VerifyAll {
+		violations = x.clearNode(node)
 	}
 	if violations == impossible {
 		return
 	}
-	found := x.score(&x.rows[node], violations)
-	c := -1
-	if x.bestNode != none {
-		c = x.compare(&found, &x.bestScore)
+	if violations == undecided || x.Verify != VerifyNone {
+		x.verify(node, violations)
+		return
 	}
-	idle := len(x.evicted) == 0
-	if !idle && (c > 0 || c == 0 && node > x.bestNode) {
+	found, idle := x.score(&x.rows[node], violations), len(x.evicted) == 0
+	if !idle && !x.beats(&found, node) {
 		return
 	}
 	if !x.openFirst && !x.isOpen(node) {
@@ -353,8 +342,26 @@ func (x *search) evaluate(node int, violations int64, bound *score.Score) {
 		x.Stats.Idle++
 		return
 	}
-	x.bestNode, x.bestScore = node, found
+	x.improve(node, &found)
 	x.best, x.evicted = x.evicted, x.best
+}
+
+// beats reports whether a node at that cost is better than the best so far.
+func (x *search) beats(cost *score.Score, node int) bool {
+	if x.bestNode == none {
+		return true
+	}
+	c := x.compare(cost, &x.bestScore)
+	return c < 0 || c == 0 && node < x.bestNode
+}
+
+// improve takes a node for the best so far.
+func (x *search) improve(node int, cost *score.Score) {
+	x.improvements++
+	x.bestNode, x.bestScore = node, *cost
+	if x.Ties {
+		x.keepTies()
+	}
 }
 
 // isOpen asks whether a node is in question at all.

@@ -20,11 +20,10 @@ type Table struct {
 	dims       int
 	importance func(node int, a, b Resident) int // positive if a is the more important
 	rows       []row
-	stale      *staleRows // whose summaries are not computed yet
-	free       plane      // with no resident evicted
-	held       holdings
-	levels     []level
-	youngest   youngest
+	lazyState
+	free   plane // with no resident evicted
+	held   holdings
+	levels []level
 	// mostLevels is how many levels there may be, counted how many victims each tells apart.
 	mostLevels, counted int
 	// Of the residents that surely violate a budget, of all priorities: the largest
@@ -36,10 +35,7 @@ type Table struct {
 	odd       int // rows with odd residents
 	spent     int // residents whose eviction surely violates a budget
 	churn     int // updates since the levels were last laid out
-	journal   journal
-	outcomes  *[2]outcomes // of residents that need not violate, and of others
-	patience  int          // of searches, with rows that have no outcome
-	lookahead int          // of searches that remember
+	patience  int // of searches, with rows that have no outcome
 
 	units   []Unit    // by index
 	budgets []int64   // what each budget has left
@@ -49,7 +45,16 @@ type Table struct {
 	chargeAll bool
 	gathered  gathering
 	removed   []int64 // what Remove has returned
-	sent      uint32  // means nothing: what Fetch reads has to go somewhere
+}
+
+// lazyState is what queries write of a table, under the rule in the root package's engine_lazy.go.
+//
+// The summaries of a stale row (its lanes in levels, spentTops and spentSum, its counts, and the
+// totals of these) belong to stale: settle writes them under its lock, and every query that reads
+// one calls settle first. Search, Covered and Clone do. Rows, free and held are never stale.
+type lazyState struct {
+	stale    *staleRows
+	outcomes *[2]outcomes // of residents that need not violate, and of others
 }
 
 // A Resident is one unit of eviction on one node: a pod, or the share of an
@@ -74,7 +79,7 @@ type Unit struct {
 // a node are ordered by compare, to which a higher priority is the more important, and of two
 // pods of one priority the one that started earlier.
 func New(dims int, chargeAll bool, compare func(node int, a, b Resident) int) *Table {
-	return &Table{dims: dims, importance: compare, stale: &staleRows{}, outcomes: &[2]outcomes{}, patience: patience, lookahead: lookahead,
+	return &Table{dims: dims, importance: compare, lazyState: lazyState{&staleRows{}, &[2]outcomes{}}, patience: patience,
 		free: newPlane(dims, 0), held: newHoldings(dims, 0), spentTops: newTops(dims, 0),
 		spentSum: newPlane(dims, 0), chargeAll: chargeAll, mostLevels: maxLevels, counted: mostCounted}
 }
@@ -92,7 +97,6 @@ func (t *Table) blocks() int { return blocksOf(len(t.rows)) }
 
 // AddNode adds a node at the end that has these amounts to give.
 func (t *Table) AddNode(allocatable []int64) {
-	t.journal.forget()
 	t.forgetOutcomes()
 	t.rows = append(t.rows, row{})
 	t.stale.parts = append(t.stale.parts, fresh)
@@ -109,13 +113,11 @@ func (t *Table) AddNode(allocatable []int64) {
 // RemoveNode removes an empty node; those behind it move up.
 func (t *Table) RemoveNode(node int) {
 	t.settleAll() // stale rows go by the number of their node
-	t.journal.forget()
 	t.forgetOutcomes()
 	t.rows = slices.Delete(t.rows, node, node+1)
 	t.stale.parts = slices.Delete(t.stale.parts, node, node+1)
 	t.free.remove(node)
 	t.held.remove(node)
-	t.youngest.remove(node)
 	t.spentTops.remove(node)
 	t.spentSum.remove(node)
 	for i := range t.levels {
@@ -123,8 +125,7 @@ func (t *Table) RemoveNode(node int) {
 	}
 }
 
-// Resize changes what a node has to give by these amounts. It is called too if what
-// a query's Open says of the node may have changed.
+// Resize changes what a node has to give by these amounts.
 func (t *Table) Resize(node int, delta []int64) {
 	t.mark(node, resized)
 	for d, x := range delta {

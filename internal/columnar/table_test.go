@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/size"
 )
 
 func byPriority(_ int, a, b Resident) int {
@@ -20,7 +21,8 @@ func byPriority(_ int, a, b Resident) int {
 // TestUpdatesEqualFreshTable makes random updates, checks all that the table keeps,
 // and compares it with one that is loaded afresh.
 func TestUpdatesEqualFreshTable(t *testing.T) {
-	for seed := range uint64(12) {
+	t.Parallel()
+	for seed := range uint64(size.Of(4, 12)) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		tab := New(3, false, byPriority)
 		tab.budgets = []int64{0, 1, 2}
@@ -196,8 +198,9 @@ func TestStartsBesideGroups(t *testing.T) {
 // Rows may wait whose residents have come to violate for sure: a search finds what it
 // finds in a table that is loaded afresh, and so do all until none waits any more.
 func TestRowsThatWaitDoNotMatter(t *testing.T) {
+	t.Parallel()
 	waited := 0
-	for seed := range uint64(150) {
+	for seed := range uint64(size.Of(25, 150)) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		tab := New(3, r.IntN(2) == 0, byPriority)
 		tab.patience *= int(seed % 2)
@@ -267,7 +270,7 @@ func TestRowsThatWaitDoNotMatter(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
-	if waited < 1000 {
+	if waited < size.Of(166, 1000) {
 		t.Errorf("rows waited in %d searches, want some more", waited)
 	}
 	t.Log(waited, "searches with rows that wait")

@@ -65,9 +65,6 @@ func (x *search) searchWithin(k, pods int) {
 	l := &x.levels[k]
 	starts := &l.latest.dims[l.startRank(k, int64(pods))]
 	peaks := starts.peak
-	if k == 0 && pods == 1 && len(x.Refused) > 0 {
-		peaks = x.latestOpen()
-	}
 	latest, ordered := x.startToBeat(k, pods), 0
 	for blocks := x.reached; len(blocks) > 0; blocks = blocks[1:] {
 		// The order is of no use as long as any such node would be better than the best.
@@ -76,17 +73,15 @@ func (x *search) searchWithin(k, pods int) {
 			if blocks = lateOf(blocks, peaks, latest); len(blocks) == 0 {
 				return
 			}
-		} else if len(blocks)%blocksToFetch == 0 {
-			x.fetchProspects(blocks[:blocksToFetch], k, pods)
 		}
 		if b := int(blocks[0]); latest == never || peaks[b] >= x.toWin(latest, b*blockSize) {
-			best := x.bestNode
+			before := x.improvements
 			x.searchFound(b, k, pods, &starts.cells[b], latest)
-			if x.bestNode == best {
+			if x.improvements == before {
 				continue
 			}
 			if x.againstBest(k, 0, int64(pods)) > 0 {
-				return // what looks ahead may come to compare with a node of an earlier round
+				return
 			}
 			latest = x.startToBeat(k, pods)
 		}
@@ -158,9 +153,6 @@ func (x *search) searchFound(block, k, pods int, starts *lanes, latest int64) {
 	if x.bestNode != none {
 		mask = x.enough(clean, block, 0, mask)
 	}
-	if k > 0 {
-		mask = x.withinSum(k, pods, block, mask)
-	}
 	if mask != 0 {
 		x.Stats.Blocks++
 		x.searchLanes(block, mask, starts, k, 0, int64(pods))
@@ -170,34 +162,6 @@ func (x *search) searchFound(block, k, pods int, starts *lanes, latest int64) {
 // unseen returns which nodes of a block have not been looked at, in this level or before.
 func (x *search) unseen(block int) uint64 {
 	return x.free.lanesOf(block) &^ x.passed[block] &^ x.closed[block]
-}
-
-// withinSum narrows nodes of a block down to those that could be as good as the best by the
-// sum. A node that takes so many victims at least has only so many of them in the level
-// itself: those make up for what is missing with all below the level gone.
-func (x *search) withinSum(k, pods, block int, mask uint64) uint64 {
-	l, p, lowest := &x.levels[k], x.prospectsOf(k), x.levels[0].low
-	if x.bestNode == none || x.bestScore.Violations > 0 || x.bestScore.Top != int64(l.low) {
-		return mask
-	}
-	least := x.leastSum(k, int64(pods)) // with one of the level
-	above := 1 + (x.bestScore.Sum-least)/(int64(l.low)-int64(lowest))
-	if above > int64(p.most) {
-		return mask
-	}
-	for _, d := range x.Demands {
-		if d.Dim == Seat {
-			continue
-		}
-		free, below := &x.free.dims[d.Dim].cells[block], &x.levels[k-1].clean.dims[d.Dim].cells[block]
-		largest := p.of(block, d.Dim, int(above))
-		for m := mask; m != 0; m &= m - 1 {
-			if i := bits.TrailingZeros64(m); sum(mostOf(largest.at(i)), below[i]-free[i]) < d.Amount {
-				mask &^= 1 << i
-			}
-		}
-	}
-	return mask
 }
 
 // recentDo narrows nodes of a block down to those of which the residents of the lowest

@@ -1,28 +1,23 @@
 package cover
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"sort"
-	"strings"
 	"testing"
-
-	"example.com/preemption/internal/testkit/exampletest"
 )
 
-// TestEffort writes down how many steps searches need. The answers are the same with a bound
-// that says less, so what one is worth shows here alone. After a change of the search run it with
-// -rewrite and read the diff: a number that grew has to be worth it.
+// A bound that is lost changes no answer, only the number of steps. The ceilings are about half
+// above what the searches take.
 func TestEffort(t *testing.T) {
-	var b strings.Builder
 	for _, test := range []struct {
 		name                string
+		ceiling             int
 		dims, sums, amounts int
 	}{
-		{"one dimension", 1, 1000, 1000},
-		{"three dimensions", 3, 1000, 1000},
-		{"of one sum", 2, 1, 1000},
-		{"alike", 2, 2, 3},
+		{"one dimension", 26000, 1, 1000, 1000},
+		{"three dimensions", 30000, 3, 1000, 1000},
+		{"of one sum", 12000, 2, 1, 1000},
+		{"alike", 17000, 2, 2, 3},
 	} {
 		var s Solver
 		r := rand.New(rand.NewPCG(1, 2))
@@ -42,7 +37,8 @@ func TestEffort(t *testing.T) {
 			}
 			steps += sort.Search(1<<14, func(n int) bool { return s.Cheapest(items, missing, n).Exact })
 		}
-		fmt.Fprintf(&b, "%-16s %6d steps\n", test.name, steps)
+		if steps > test.ceiling {
+			t.Errorf("%s: %d steps, want at most %d", test.name, steps, test.ceiling)
+		}
 	}
-	exampletest.Golden(t, "effort.txt", b.String())
 }

@@ -28,9 +28,8 @@ type Index struct {
 	slots []slot
 	// parts are the bits of the namespace, by number. One that is not in use keeps those
 	// that it had.
-	parts   []byte
-	count   int
-	fetched int32 // means nothing: what Fetch reads has to go somewhere
+	parts []byte
+	count int
 }
 
 // A slot is empty, or has a number.
@@ -57,8 +56,7 @@ func (x *Index) Find(namespace, name string, is func(number int32) bool) int32 {
 	return x.FindKey(x.Key(namespace, name), is)
 }
 
-// FindKey is Find for names of that key. The index is one made by New, as for AddKey and
-// Fetch.
+// FindKey is Find for names of that key. The index is one made by New, as for AddKey.
 func (x *Index) FindKey(key Key, is func(number int32) bool) int32 {
 	for i := x.home(key); ; i = after(i, len(x.slots)) {
 		if s := x.slots[i]; s.next == 0 || s.tag == key && is(s.next-1) {
@@ -96,14 +94,6 @@ func (x *Index) put(s slot) {
 		i = after(i, len(x.slots))
 	}
 	x.slots[i] = s
-}
-
-// Fetch has memory send what FindKey will read for these keys, which lies far apart: asked
-// for all of them at once, it is on the way for many at the same time.
-func (x *Index) Fetch(keys []Key) {
-	for _, key := range keys {
-		x.fetched += x.slots[x.home(key)].next
-	}
 }
 
 // RemoveKey undoes Add, or AddKey.
@@ -145,7 +135,7 @@ func (x *Index) Within(namespace string) iter.Seq[int32] {
 // Clone returns an independent copy.
 func (x *Index) Clone() Index {
 	room := make([]byte, 0, len(x.parts)+len(x.parts)/32+1) // so that the first that comes does not move all
-	return Index{x.seed, append([]slot(nil), x.slots...), append(room, x.parts...), x.count, 0}
+	return Index{x.seed, append([]slot(nil), x.slots...), append(room, x.parts...), x.count}
 }
 
 // grow makes half as many slots again. Where a number belongs follows from its tag alone, so

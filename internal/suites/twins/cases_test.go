@@ -122,8 +122,8 @@ func TestEngineBudgetOfAGroupElsewhere(t *testing.T) {
 	mustPreempt(t, c, p, "n1", 1)
 }
 
-// A resource for which the engine has no column keeps it from deciding only as
-// long as some pod requests it.
+// A resource for which the engine has no column does not keep it from deciding, whether or not
+// some pod requests it.
 func TestEngineResourcesComeAndGo(t *testing.T) {
 	pods := []*preemption.Pod{spentPod("n0", "many", 2000)}
 	for i := range 8 { // as many as the engine has columns
@@ -136,23 +136,22 @@ func TestEngineResourcesComeAndGo(t *testing.T) {
 	rare := &preemption.Pod{Namespace: "ns", Name: "rare", UID: "rare", NominatedNode: "n0", Priority: -1, Requests: preemption.Resources{"rare": 1}}
 	p := &preemption.Pod{Namespace: "ns", Name: "preemptor", Priority: 1, Requests: preemption.Resources{preemption.CPU: 2000, "rare": 1}}
 	for _, step := range []struct {
-		name   string
-		do     func() error
-		engine bool
+		name string
+		do   func() error
 	}{
-		{"without", func() error { return nil }, true},
-		{"nominated", func() error { return c.AddPod(rare) }, false},
-		{"removed", func() error { return c.RemovePod("ns", "rare") }, true},
-		{"nominated to an unknown node", func() error { return c.Nominate(rare, "nowhere") }, false},
-		{"nominated to none", func() error { return c.Nominate(rare, "") }, true},
-		{"bound", func() error { b := *rare; b.NodeName = "n0"; return c.UpdatePod(&b) }, false},
-		{"gone", func() error { return c.RemovePod("ns", "rare") }, true},
+		{"without", func() error { return nil }},
+		{"nominated", func() error { return c.AddPod(rare) }},
+		{"removed", func() error { return c.RemovePod("ns", "rare") }},
+		{"nominated to an unknown node", func() error { return c.Nominate(rare, "nowhere") }},
+		{"nominated to none", func() error { return c.Nominate(rare, "") }},
+		{"bound", func() error { b := *rare; b.NodeName = "n0"; return c.UpdatePod(&b) }},
+		{"gone", func() error { return c.RemovePod("ns", "rare") }},
 	} {
 		if err := step.do(); err != nil {
 			t.Fatal(err)
 		}
-		if fast, _ := compareTwins(t, &preemption.Evaluator{}, c, p); fast != step.engine {
-			t.Errorf("%s: decided by the engine: %t, want %t", step.name, fast, step.engine)
+		if fast, _ := compareTwins(t, &preemption.Evaluator{}, c, p); !fast {
+			t.Errorf("%s: not decided by the engine", step.name)
 		}
 	}
 }
@@ -441,6 +440,7 @@ func TestVerifyListsEqualVictimsInTheOrderOfTheNode(t *testing.T) {
 		Nodes: []*preemption.Node{
 			{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 3000, preemption.PodCount: 110}},
 			{Name: "cordoned", Unschedulable: true}, // where the engine runs no filter
+			{Name: "cordoned too", Unschedulable: true},
 		},
 		Pods: []*preemption.Pod{pod("plain", "other", 2000), pod("covered", "mine", 1000)},
 		DisruptionBudgets: []*preemption.PodDisruptionBudget{

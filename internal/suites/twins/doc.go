@@ -1,5 +1,5 @@
 // Package twins holds the engine below Preempt against the composable functions,
-// which an evaluator with a Compare of its own uses in its place. It consists of
+// which an evaluator with wrapped filters uses in its place. It consists of
 // tests alone.
 //
 // Random worlds (package world) of every feature are decided about by both, with

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 	"example.com/preemption/preemptiontest"
 	"pgregory.net/rapid"
@@ -17,11 +18,12 @@ import (
 
 var first = flag.Uint64("first", 0, "the first seed, to go on where another run has ended")
 
-var decisions = flag.Int("decisions", 100_000, "how many decisions the engine and its twin are compared on")
+var decisions = flag.Int("decisions", size.Of(20_000, 100_000), "how many decisions the engine and its twin are compared on")
 
 // TestEngineIsItsTwin holds the engine against the composable path on random
 // clusters of every release, with updates between the queries.
 func TestEngineIsItsTwin(t *testing.T) {
+	t.Parallel()
 	tally := tally{}
 	for seed := *first; tally.decisions < *decisions; seed++ {
 		w := world.New(world.Seeded(seed, 0))
@@ -38,6 +40,7 @@ func (c rapidChooser) Choose(n int) int { return rapid.IntRange(0, n-1).Draw(c.t
 
 // TestEngineIsItsTwinShrunk does the same on worlds that rapid can shrink.
 func TestEngineIsItsTwinShrunk(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		w := world.New(rapidChooser{t})
 		holdAgainstTwin(t, w, func(bool, string) {})
@@ -130,8 +133,10 @@ type failer interface {
 func compareTwins(t failer, e *preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) (byEngine bool, outcome string) {
 	t.Helper()
 	twin := *e
-	twin.Compare = preemption.CompareImportance // a caller's order is not for the engine
-	twin.Filters = world.ByPods(e.Filters)      // nor is what it keeps of pods for its twin
+	twin.Filters = world.ByPods(e.Filters) // the engine does not know NodeResources in there
+	if twin.Compare == nil {
+		twin.Compare = preemption.CompareImportance // so that victims do not come from its rows
+	}
 	fast, errFast := e.Preempt(context.Background(), c, p)
 	slow, errSlow := twin.Preempt(context.Background(), c, p)
 	if a, b := world.Decision(fast, errFast), world.Decision(slow, errSlow); a != b {
@@ -160,12 +165,13 @@ func checkResult(t failer, e *preemption.Evaluator, c *preemption.Cluster, p *pr
 	}
 }
 
-var wide = flag.Int("wide", 2000, "how many decisions on clusters of several blocks the engine and its twin are compared on")
+var wide = flag.Int("wide", size.Of(400, 2000), "how many decisions on clusters of several blocks the engine and its twin are compared on")
 
 // TestEngineIsItsTwinOnManyNodes holds the engine against the composable path on
 // clusters that take several blocks of nodes, with few pods a node, so that
 // whole blocks are skipped.
 func TestEngineIsItsTwinOnManyNodes(t *testing.T) {
+	t.Parallel()
 	tally := tally{}
 	for seed := *first; tally.decisions < *wide; seed++ {
 		w := world.New(world.Seeded(seed, 7))
@@ -198,11 +204,12 @@ func holdManyAgainstTwin(t failer, w *world.World, count func(fast bool, outcome
 	}
 }
 
-var extremes = flag.Int("extremes", 2000, "how many decisions on clusters at extremes the engine and its twin are compared on")
+var extremes = flag.Int("extremes", size.Of(500, 2000), "how many decisions on clusters at extremes the engine and its twin are compared on")
 
 // TestEngineIsItsTwinAtExtremes does so on clusters with few parameters, each at
 // an extreme.
 func TestEngineIsItsTwinAtExtremes(t *testing.T) {
+	t.Parallel()
 	tally := tally{}
 	for seed := *first; tally.decisions < *extremes; seed++ {
 		w := world.New(world.Seeded(seed, 9))
@@ -233,7 +240,7 @@ func TestMain(m *testing.M) {
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "rapid.checks" })
 	if !given {
-		if err := flag.Set("rapid.checks", "1000"); err != nil {
+		if err := flag.Set("rapid.checks", fmt.Sprint(size.Of(200, 1000))); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
 		}

@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-var hard = flag.Int("hard", 16, "how many decisions are made on nodes whose best victims are hard to find")
+var hard = flag.Int("hard", size.Of(8, 16), "how many decisions are made on nodes whose best victims are hard to find")
 
 // Where a search for the best victims reaches its bound, Preempt and Examine decide
 // the same all the same: whoever asks, whatever was asked before, and however many
@@ -103,6 +104,7 @@ func TestSearchesThatReachTheirBound(t *testing.T) {
 // sets of those, and the reprieve with the others. The better of both is the answer,
 // whether arithmetic decides or filters are asked.
 func TestReprieveIsBetterThanASearchThatEnded(t *testing.T) {
+	t.Parallel()
 	web := map[string]string{"app": "web"}
 	all := func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
 		return preemption.Status{}
@@ -162,6 +164,7 @@ func TestReprieveIsBetterThanASearchThatEnded(t *testing.T) {
 // The built-in filters are known in numbers, and so to be monotone: whether a case says so
 // makes no difference.
 func TestNumbersSayThatTheyAreMonotone(t *testing.T) {
+	t.Parallel()
 	state, p := world.Hard(rand.New(rand.NewPCG(1, 23)), false)
 	c, err := preemption.NewCluster(state)
 	if err != nil {

@@ -27,8 +27,9 @@ func holdPolicies(t failer, w *world.World, c *preemption.Cluster, preemptor fun
 // TestPoliciesAreTheirTwins holds policies in the engine against the functions, and
 // both against definitions, on small clusters of every release.
 func TestPoliciesAreTheirTwins(t *testing.T) {
+	t.Parallel()
 	tally := tally{}
-	for seed := *first; tally.decisions < *decisions/20; seed++ {
+	for seed := *first; tally.decisions < *decisions/8; seed++ {
 		w := world.New(world.Seeded(seed, 3))
 		holdSmallPolicies(seeded{t, seed}, w, tally.count)
 	}
@@ -48,8 +49,9 @@ func holdSmallPolicies(t failer, w *world.World, count func(bool, string)) {
 // TestPoliciesAreTheirTwinsOnManyNodes does so on clusters that take several
 // blocks of nodes.
 func TestPoliciesAreTheirTwinsOnManyNodes(t *testing.T) {
+	t.Parallel()
 	tally := tally{}
-	for seed := *first; tally.decisions < *wide/10; seed++ {
+	for seed := *first; tally.decisions < *wide/4; seed++ {
 		w := world.New(world.Seeded(seed, 9))
 		c, err := preemption.NewCluster(w.ManyNodes(preemption.Release(w.Choose(4))))
 		if err != nil {

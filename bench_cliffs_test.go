@@ -1,0 +1,193 @@
+package preemption
+
+import (
+	"fmt"
+	"math/rand"
+	"testing"
+	"time"
+)
+
+const (
+	benchGPU     = "example.com/gpu"
+	nodesPerRack = 40
+)
+
+func extraResource(i int) string { return fmt.Sprint("example.com/x", i) }
+
+// gpuState has 30 pods on each node and all GPUs taken. With jobs, the GPU pods form atomic groups
+// over four nodes.
+func gpuState(nodes, extras int, jobs bool) (s ClusterState) {
+	r := rand.New(rand.NewSource(1))
+	for i := range nodes {
+		n := &Node{Name: fmt.Sprint("n", i), Labels: map[string]string{"rack": fmt.Sprint(i / nodesPerRack)},
+			Allocatable: Resources{CPU: 96000, Memory: 512 << 30, benchGPU: 8, PodCount: 110}}
+		for x := range extras {
+			n.Allocatable[extraResource(x)] = 100
+		}
+		s.Nodes = append(s.Nodes, n)
+		for j := range 30 {
+			name := fmt.Sprint("p", i, "-", j)
+			pod := &Pod{Namespace: "t", Name: name, UID: name, NodeName: n.Name, Priority: int32(r.Intn(8)) * 100,
+				Start: time.Unix(1e9+r.Int63n(1e6), 0), Owner: Owner{Kind: "Job", Name: fmt.Sprint(r.Intn(20000))},
+				Requests: Resources{CPU: 2900 + 100*r.Int63n(4), Memory: (8 + r.Int63n(8)) << 30}}
+			if j < 8 {
+				pod.Requests[benchGPU] = 1
+			} else if j-8 < extras {
+				pod.Requests[extraResource(j-8)] = 1
+			}
+			if j < 8 && jobs {
+				pod.Group = fmt.Sprint("g", i/4, "-", j)
+				if i%4 == 0 {
+					s.PodGroups = append(s.PodGroups, &PodGroup{Namespace: "t", Name: pod.Group, Priority: pod.Priority, DisruptionMode: DisruptAll})
+				}
+				pod.Priority = s.PodGroups[i/4*8+j].Priority
+			}
+			s.Pods = append(s.Pods, pod)
+		}
+	}
+	return s
+}
+
+func gpuCluster(tb testing.TB, s ClusterState) *Cluster {
+	tb.Helper()
+	c, err := NewCluster(s)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return c
+}
+
+func gpuPod(name string, cores, gpus int64) *Pod {
+	return &Pod{Namespace: "new", Name: name, UID: name, Priority: 1000, Requests: Resources{CPU: cores * 1000, Memory: 16 << 30, benchGPU: gpus}}
+}
+
+// gpuPreemptors returns pods of 2, 1 and 4 GPUs, which request one of each extra resource too.
+func gpuPreemptors(extras int) []*Pod {
+	pods := []*Pod{gpuPod("a", 8, 2), gpuPod("b", 4, 1), gpuPod("c", 16, 4)}
+	for _, p := range pods {
+		for x := range extras {
+			p.Requests[extraResource(x)] = 1
+		}
+	}
+	return pods
+}
+
+// gpuGang has 16 workers of 4 GPUs.
+func gpuGang(launcher bool) *Gang {
+	g := &Gang{Namespace: "new", Name: "job", Priority: 1000}
+	if launcher {
+		g.Members = append(g.Members, gpuPod("launcher", 1, 0))
+	}
+	for i := range 16 {
+		g.Members = append(g.Members, gpuPod(fmt.Sprint("w", i), 8, 4))
+	}
+	return g
+}
+
+type cliffSetting struct {
+	name      string
+	evaluator Evaluator
+}
+
+// cliffSettings are hooks that change few answers, so that they show what having one costs.
+func cliffSettings() []cliffSetting {
+	tie := Order{"tie", func(_, _ *Candidate) int { return 0 }}
+	withPodsFilter := func() []Filter {
+		return append(DefaultFilters(), PodsFilter("yes", true, func(*Pod, *Node, []*Pod) Status { return Status{} }))
+	}
+	return []cliffSetting{
+		{"zero", Evaluator{}},
+		{"DefaultFilters", Evaluator{Filters: DefaultFilters()}},
+		{"Eligible-all", Evaluator{Eligible: func(*Pod, *Victim, *Node) bool { return true }}},
+		{"Eligible-tenth", Evaluator{Eligible: func(_ *Pod, v *Victim, _ *Node) bool { return v.Start().Unix()%10 == 0 }}},
+		{"Compare", Evaluator{Compare: func(a, b *Victim) int { return CompareImportance(a, b) }}},
+		{"Order-last", Evaluator{Orders: append(DefaultOrders(), tie)}},
+		{"VictimsPerOwner", Evaluator{Accept: VictimsPerOwner(func(string, Owner) int { return 1 })}},
+		{"PodsFilter", Evaluator{Filters: withPodsFilter()}},
+		{"VictimsBest", Evaluator{Victims: VictimsBest}},
+		{"VictimsBest-PodsFilter", Evaluator{Victims: VictimsBest, Filters: withPodsFilter()}},
+		{"BudgetsRespected-PodsFilter", Evaluator{Budgets: BudgetsRespected, Filters: withPodsFilter()}},
+	}
+}
+
+// preemptInTurn times decisions for the pods in turn, each after prepare unless that is nil.
+func preemptInTurn(b *testing.B, e *Evaluator, c *Cluster, pods []*Pod, prepare func()) {
+	for i := 0; b.Loop(); i++ {
+		if prepare != nil {
+			prepare()
+		}
+		if r, err := e.Preempt(b.Context(), c, pods[i%len(pods)]); err != nil || r.Outcome != OutcomePreempt {
+			b.Fatal(r, err)
+		}
+	}
+}
+
+func examineInTurn(b *testing.B, e *Evaluator, c *Cluster, pods []*Pod) {
+	for i := 0; b.Loop(); i++ {
+		if x, err := e.Examine(b.Context(), c, pods[i%len(pods)]); err != nil || x.Outcome != OutcomePreempt {
+			b.Fatal(err)
+		}
+	}
+}
+
+func preemptGang(b *testing.B, e *Evaluator, c *Cluster, g *Gang, planner Planner) {
+	var r *GangResult
+	for b.Loop() {
+		var err error
+		if r, err = e.PreemptGroup(b.Context(), c, g, planner); err != nil || r.Outcome != OutcomePreempt {
+			b.Fatal(r, err)
+		}
+	}
+	b.ReportMetric(float64(len(r.Delete)), "victims")
+	b.ReportMetric(map[bool]float64{true: 1}[r.Exact], "exact")
+}
+
+// BenchmarkCliffs times a custom scheduler's settings on 5,000 nodes of 30 pods. Package simulate
+// has the rows of FewestStranded.
+func BenchmarkCliffs(b *testing.B) {
+	c := gpuCluster(b, gpuState(5000, 0, false))
+	for _, x := range cliffSettings() {
+		b.Run(x.name, func(b *testing.B) { preemptInTurn(b, &x.evaluator, c, gpuPreemptors(0), nil) })
+	}
+	b.Run("Examine", func(b *testing.B) { examineInTurn(b, &Evaluator{}, c, gpuPreemptors(0)) })
+	nodeFilter := append(DefaultFilters(), NodeFilter("yes", func(*Pod, *Node) Status { return Status{} }))
+	b.Run("gang", func(b *testing.B) { preemptGang(b, &Evaluator{}, c, gpuGang(false), BestPlacement{}) })
+	b.Run("gang-GivenPlacement", func(b *testing.B) { preemptGang(b, &Evaluator{}, c, gpuGang(false), nil) })
+	b.Run("gang-launcher", func(b *testing.B) { preemptGang(b, &Evaluator{}, c, gpuGang(true), BestPlacement{}) })
+	b.Run("gang-NodeFilter", func(b *testing.B) {
+		preemptGang(b, &Evaluator{Filters: nodeFilter}, c, gpuGang(false), BestPlacement{})
+	})
+	b.Run("gang-victim-groups", func(b *testing.B) {
+		preemptGang(b, &Evaluator{}, gpuCluster(b, gpuState(5000, 0, true)), gpuGang(false), BestPlacement{})
+	})
+	for _, extras := range []int{4, 5} {
+		b.Run(fmt.Sprint("resources=", 4+extras), func(b *testing.B) {
+			preemptInTurn(b, &Evaluator{}, gpuCluster(b, gpuState(5000, extras, false)), gpuPreemptors(extras), nil)
+		})
+	}
+}
+
+// BenchmarkChurn replaces pods and then decides, and times both: the first decision after updates
+// does part of their work.
+func BenchmarkChurn(b *testing.B) {
+	s := gpuState(5000, 0, false)
+	c, r := gpuCluster(b, s), rand.New(rand.NewSource(2))
+	for _, replaced := range []int{0, 50, 500, 5000} {
+		b.Run(fmt.Sprint("replaced=", replaced), func(b *testing.B) {
+			preemptInTurn(b, &Evaluator{}, c, gpuPreemptors(0), func() {
+				for range replaced {
+					replacePod(b, c, s.Pods[r.Intn(len(s.Pods))])
+				}
+			})
+		})
+	}
+}
+
+func replacePod(tb testing.TB, c *Cluster, p *Pod) {
+	if err := c.RemovePod(p.Namespace, p.Name); err != nil {
+		tb.Fatal(err)
+	}
+	if err := c.AddPod(p); err != nil {
+		tb.Fatal(err)
+	}
+}

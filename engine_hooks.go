@@ -1,0 +1,184 @@
+package preemption
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
+)
+
+// Hooks on the engine. Whatever filters, Eligible, Compare and Accept answer, a node's victims
+// have to free what the preemptor requests. So the table's lower bounds hold, the composable
+// functions evaluate only the nodes that these leave, and trailing custom orders see only ties.
+
+// followHooks tells the search how much of an evaluation arithmetic can do. It reports false if
+// a custom order comes first: then no bound says anything.
+func (f *fastSearch) followHooks() bool {
+	q := &f.search
+	if f.leading = leadingCriteria(f.Orders); len(f.leading) == 0 {
+		return false
+	}
+	q.Policy = columnar.Policy{Best: f.Victims == VictimsBest, Exact: f.Budgets == BudgetsExact, Respect: f.Budgets == BudgetsRespected}
+	if !slices.Equal(f.leading, best.Default) {
+		q.Policy.Order = f.leading
+	}
+	if q.Spared = nil; f.Eligible != nil {
+		q.Spared = f.sparing
+	}
+	q.Ties, q.Reordered = len(f.leading) < len(f.Orders), f.Compare != nil
+	switch {
+	case q.Reordered || q.Policy.Best && f.dryRuns:
+		q.Verify = columnar.VerifyAll
+	case q.Ties || f.dryRuns || f.Accept != nil:
+		q.Verify = columnar.VerifyProposal
+	default:
+		q.Verify = columnar.VerifyNone
+	}
+	return true
+}
+
+// decideOn evaluates a node for the search, and keeps its candidate if none is better so far.
+func (f *fastSearch) decideOn(node int, p *columnar.Proposal) (score.Score, bool) {
+	k, err := f.candidateOn(f.cluster.slots[node], p)
+	if err != nil {
+		f.fail(err)
+	}
+	if k == nil {
+		return score.Score{}, false
+	}
+	order := -1
+	if len(f.leaders) > 0 {
+		order = compareBy(f.leading, k, f.leaders[0])
+	}
+	if order < 0 {
+		f.leaders = f.leaders[:0]
+	}
+	if order <= 0 {
+		f.leaders = append(f.leaders, k)
+	}
+	return k.score(), true
+}
+
+// candidateOn returns the candidate that Examine finds on a node, nil if there is none.
+func (f *fastSearch) candidateOn(s *nodeSlot, p *columnar.Proposal) (*Candidate, error) {
+	var k *Candidate
+	if p != nil {
+		k = &Candidate{Node: s.node, Victims: f.cluster.victims(s.node, p.Refs), Violations: int(p.Violations)}
+	}
+	if p == nil || f.dryRuns {
+		var err error
+		if k, err = f.selectBeside(s, k, p != nil && !p.Grouped); k == nil {
+			return nil, err
+		}
+	}
+	if len(k.Victims) == 0 {
+		f.idle = true
+		return nil, nil
+	}
+	if f.Accept != nil && !f.Accept(f.preemptor, s.node, k.Victims).Fits() {
+		return nil, nil
+	}
+	return k, nil
+}
+
+// selectBeside selects the victims on a node by a dry run of all filters. One fit test confirms
+// a proposal if the filters are monotone: the preemptor then fitted at every step of the reprieve
+// that led to it. That holds only if the proposal is local, since a group may reach other nodes.
+func (f *fastSearch) selectBeside(s *nodeSlot, proposal *Candidate, local bool) (*Candidate, error) {
+	run, err := f.beginOn(s)
+	if err != nil {
+		return nil, err
+	}
+	defer finish(run)
+	test := f.testOn(s.node, run, &f.filterRuns)
+	if f.status(s.index) == unknownStatus {
+		if status, err := test.fits(); err != nil || status.Code != Unschedulable {
+			return nil, err
+		}
+	}
+	if local && len(proposal.Victims) > 0 && monotone(f.prepared) {
+		if fits, err := test.passesWithout(proposal.Victims); err != nil {
+			return nil, err
+		} else if fits {
+			return proposal, nil
+		}
+	}
+	selection, err := f.selectOn(s, run, nil, &f.filterRuns)
+	if err != nil {
+		return nil, err
+	}
+	f.inexact = f.inexact || !selection.Exact
+	if !selection.Status.Fits() {
+		return nil, nil
+	}
+	return &Candidate{Node: s.node, Victims: selection.Victims, Violations: selection.Violations}, nil
+}
+
+// passesWithout removes victims and tests the fit. After a refusal they are back in place.
+func (t *fitTest) passesWithout(victims []*Victim) (bool, error) {
+	for _, v := range victims {
+		if err := t.remove(v); err != nil {
+			return false, err
+		}
+	}
+	if fits, err := t.passes(); fits || err != nil {
+		return fits, err
+	}
+	for _, v := range slices.Backward(victims) {
+		if err := t.add(v); err != nil {
+			return false, err
+		}
+	}
+	return false, nil
+}
+
+// winner returns the best candidate, given what the search returned.
+func (f *fastSearch) winner(node int, found score.Score) *Candidate {
+	c := f.cluster
+	if f.search.Ties {
+		slices.SortFunc(f.leaders, func(a, b *Candidate) int { return c.indexOf(a.Node) - c.indexOf(b.Node) })
+		k, _, err := pickOneNode(f.ctx, f.leaders, f.Orders[len(f.leading):])
+		if err != nil {
+			f.fail(err)
+		}
+		return k
+	}
+	n := c.nodes[node]
+	if i := slices.IndexFunc(f.leaders, func(k *Candidate) bool { return k.Node == n }); i >= 0 {
+		return f.leaders[i]
+	}
+	f.refs = c.engine.table.Evicted(node, &f.scratch, f.refs[:0])
+	return &Candidate{Node: n, Victims: c.victims(n, f.refs), Violations: int(found.Violations)}
+}
+
+// spares reports whether Eligible spares a victim of lower priority.
+func (f *fastSearch) spares(node int, ref int32) bool {
+	v := f.shown.victim(f.cluster, node, ref)
+	return !v.affected(func(n *Node) bool { return f.Eligible(f.preemptor, v, n) })
+}
+
+// A victimSlab makes victims of single pods, many with one allocation. It never reuses one: a hook
+// may keep what it is shown.
+type victimSlab []slabVictim
+
+type slabVictim struct {
+	victim Victim
+	pod    [1]*Pod
+	on     [1]*Node
+}
+
+// victim returns a resident of a node as a victim.
+func (s *victimSlab) victim(c *Cluster, node int, ref int32) *Victim {
+	if ref < 0 {
+		return c.victimIn(c.engine.units[^ref])
+	}
+	if len(*s) == 0 {
+		*s = make(victimSlab, 32)
+	}
+	x, p := &(*s)[0], c.pods.at(ref).pod
+	*s = (*s)[1:]
+	x.pod[0], x.on[0] = p, c.nodes[node]
+	x.victim = Victim{Priority: p.Priority, Pods: x.pod[:], Nodes: x.on[:]}
+	return &x.victim
+}

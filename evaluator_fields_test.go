@@ -1,0 +1,152 @@
+package preemption_test
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"reflect"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/world"
+)
+
+// Every field of Evaluator either changes what an entry point does, or that entry point's
+// documentation says "It ignores" it. A new field fails here until it is one or the other.
+func TestEveryFieldTakesEffectOrIsDocumented(t *testing.T) {
+	for _, entry := range entryPoints(t) {
+		t.Run(entry.name, func(t *testing.T) {
+			t.Parallel()
+			method, _, _ := strings.Cut(entry.name, " ")
+			ignored := documentedAsIgnored(t, entry.file, method)
+			for _, field := range reflect.VisibleFields(reflect.TypeFor[preemption.Evaluator]()) {
+				documented := slices.Contains(ignored, field.Name)
+				if effect := hasEffect(t, entry, field.Name, documented); effect == documented {
+					t.Errorf("%s: takes effect: %t, documented as ignored: %t", field.Name, effect, documented)
+				}
+			}
+		})
+	}
+}
+
+type entryPoint struct {
+	name, file string
+	ask        func(e *preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod, g *preemption.Gang) string
+}
+
+func entryPoints(t *testing.T) []entryPoint {
+	type (
+		evaluator = *preemption.Evaluator
+		cluster   = *preemption.Cluster
+		pod       = *preemption.Pod
+		gang      = *preemption.Gang
+	)
+	written := func(r *preemption.Result, err error) string {
+		return fmt.Sprint(world.Decision(r, err), err == nil && r.Contrast != nil)
+	}
+	planned := func(planner preemption.Planner) func(evaluator, cluster, pod, gang) string {
+		return func(e evaluator, c cluster, _ pod, g gang) string {
+			r, err := e.PreemptGroup(t.Context(), c, g, planner)
+			if err != nil {
+				return err.Error()
+			}
+			return r.Explain()
+		}
+	}
+	return []entryPoint{
+		{"Preempt", "preempt.go", func(e evaluator, c cluster, p pod, _ gang) string { return written(e.Preempt(t.Context(), c, p)) }},
+		{"Examine", "preempt.go", func(e evaluator, c cluster, p pod, _ gang) string {
+			x, err := e.Examine(t.Context(), c, p)
+			if err != nil {
+				return err.Error()
+			}
+			return written(&x.Result, nil)
+		}},
+		{"Fitting", "fitting.go", func(e evaluator, c cluster, p pod, _ gang) (nodes string) {
+			for n, err := range e.Fitting(t.Context(), c, p) {
+				nodes += fmt.Sprint(n, err)
+			}
+			return nodes
+		}},
+		{"FitsAfterTermination", "fitting.go", func(e evaluator, c cluster, p pod, _ gang) string {
+			return written(e.FitsAfterTermination(t.Context(), c, p))
+		}},
+		{"PreemptGroup given", "gang.go", planned(preemption.GivenPlacement{})},
+		{"PreemptGroup best", "gang.go", planned(preemption.BestPlacement{})},
+	}
+}
+
+// documentedAsIgnored returns the words of the sentence "It ignores ..." in a method's comment.
+func documentedAsIgnored(t *testing.T, file, method string) []string {
+	parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, d := range parsed.Decls {
+		if f, ok := d.(*ast.FuncDecl); ok && f.Name.Name == method {
+			sentence := regexp.MustCompile(`It\signores\s[^.]*`).FindString(f.Doc.Text())
+			return regexp.MustCompile(`\w+`).FindAllString(sentence, -1)
+		}
+	}
+	t.Fatalf("%s does not declare %s", file, method)
+	return nil
+}
+
+// hasEffect looks for a random cluster in which setting the field shows. It tries fewer where none
+// is expected.
+func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool {
+	var seen atomic.Bool
+	var settings []preemption.Evaluator
+	base := preemption.Evaluator{}
+	switch field {
+	case "Contrast":
+		settings = append(settings, preemption.Evaluator{Contrast: true})
+	case "Trace":
+		removed := func(*preemption.Node, []*preemption.Victim, preemption.Status, []preemption.Shortfall) {
+			seen.Store(true)
+		}
+		settings = append(settings, preemption.Evaluator{Trace: &preemption.Trace{Removed: removed}})
+	case "Parallelism":
+		base.Filters = append(world.ByPods(nil), preemption.NodeFilter("worker", func(*preemption.Pod, *preemption.Node) preemption.Status {
+			if !seen.Load() && !strings.Contains(string(debug.Stack()), "hasEffect(") {
+				seen.Store(true)
+			}
+			return preemption.Status{}
+		}))
+		settings = append(settings, preemption.Evaluator{Filters: base.Filters, Parallelism: 2})
+	}
+	for _, hook := range world.Hooks() {
+		var e preemption.Evaluator
+		if hook.Set(&e); !reflect.ValueOf(e).FieldByName(field).IsZero() {
+			settings = append(settings, e)
+		}
+	}
+	if len(settings) == 0 {
+		t.Fatalf("no example of %s: add one to world.Hooks", field)
+	}
+	seeds := uint64(2000)
+	if ignored {
+		seeds = 40
+	}
+	for seed := range seeds {
+		w := world.New(world.Seeded(seed, 41))
+		c, err := preemption.NewCluster(w.State(w.GangRelease()))
+		if err != nil {
+			continue
+		}
+		p, g := w.Preemptor(nil), w.Gang()
+		want := entry.ask(&base, c, p, g)
+		for i := range settings {
+			if entry.ask(&settings[i], c, p, g) != want || seen.Load() {
+				return true
+			}
+		}
+	}
+	return false
+}

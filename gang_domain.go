@@ -1,0 +1,142 @@
+package preemption
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"example.com/preemption/internal/columnar"
+)
+
+// A domain is the nodes that all members have to go to: those with one value of the label
+// [Gang.Within], or the whole cluster.
+type domain struct {
+	indices []int // in the cluster, ascending
+	nodes   []*Node
+}
+
+// domainsOf returns the domains of a label key, in the order of their first nodes. Without a key
+// the cluster is one.
+func (c *Cluster) domainsOf(key string) []domain {
+	if key == "" {
+		return []domain{{upTo(len(c.nodes)), c.nodes}}
+	}
+	var list []domain
+	numbers := make(map[string]int)
+	for i, n := range c.nodes {
+		value, labelled := n.Labels[key]
+		if !labelled {
+			continue
+		}
+		k, known := numbers[value]
+		if !known {
+			k, numbers[value], list = len(list), len(list), append(list, domain{})
+		}
+		list[k].indices, list[k].nodes = append(list[k].indices, i), append(list[k].nodes, n)
+	}
+	return list
+}
+
+// upTo returns 0 to n-1.
+func upTo(n int) []int {
+	list := make([]int, n)
+	for i := range list {
+		list[i] = i
+	}
+	return list
+}
+
+// has reports whether the node with that index is in the domain.
+func (d *domain) has(node int) bool {
+	_, found := slices.BinarySearch(d.indices, node)
+	return found
+}
+
+// outside returns the others of so many nodes.
+func (d *domain) outside(nodes int) columnar.NodeSet {
+	if len(d.indices) == nodes {
+		return nil
+	}
+	set := columnar.AllNodes(nodes)
+	for _, i := range d.indices {
+		set.Set(i, false)
+	}
+	return set
+}
+
+// planInBestDomain asks the planner about each domain and returns the best plan, of equals the
+// first. It is exact if all of them are.
+func (q *gangQuery) planInBestDomain(planner Planner, evict bool) (*gangPlan, error) {
+	q.rival = nil
+	exact := true
+	for i := range q.domains {
+		if q.rival != nil && q.ctx.Err() != nil {
+			exact = false
+			break
+		}
+		q.domain = &q.domains[i]
+		if !evict && len(q.domains) > 1 && planner.placer() == nil && q.mostAsIs() < q.gang.minCount() {
+			continue
+		}
+		p, err := planner.plan(q, evict)
+		if err != nil {
+			return nil, err
+		}
+		if len(p.victims) == 0 && p.placed() == len(p.nodes) && !q.interrupted {
+			return p, nil // nothing is better
+		}
+		if exact = exact && p.exact; q.rival == nil || p.better(q.rival) {
+			q.rival = p
+		}
+	}
+	if q.interrupted {
+		return nil, context.Cause(q.ctx)
+	}
+	if q.rival == nil {
+		reason := fmt.Sprintf("no nodes with one value of the label %s have room for enough members", q.gang.Within)
+		if len(q.domains) == 0 {
+			reason = "no node has the label " + q.gang.Within
+		}
+		q.rival = q.refusal(Status{Code: Unschedulable, Reasons: []string{reason}})
+	}
+	q.rival.exact = exact && !q.vetoed
+	return q.rival, nil
+}
+
+// mostAsIs bounds how many members the domain takes without evictions, by free resources.
+func (q *gangQuery) mostAsIs() int {
+	if !q.sorted.local || !q.sorted.resources {
+		return len(q.gang.Members)
+	}
+	e, most := q.cluster.compiled(), 0
+	for _, members := range q.sorted.byKind() {
+		demands, _, _ := e.demandsOf(q.gang.Members[members[0]], nil, nil)
+		left := int64(len(members))
+		for _, i := range q.domain.indices {
+			fit := left
+			for _, d := range demands {
+				if free := e.table.Free(i, d.Dim); free < d.Amount {
+					fit = 0
+					break
+				} else {
+					fit = min(fit, free/d.Amount)
+				}
+			}
+			if left -= fit; left == 0 {
+				break
+			}
+		}
+		most += len(members) - int(left)
+	}
+	return most
+}
+
+// mayFitAsIs reports false if free resources show that no domain takes all members.
+func (q *gangQuery) mayFitAsIs() bool {
+	for i := range q.domains {
+		if q.domain = &q.domains[i]; q.mostAsIs() == len(q.gang.Members) {
+			return true
+		}
+	}
+	return false
+}

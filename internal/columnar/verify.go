@@ -1,0 +1,77 @@
+package columnar
+
+import (
+	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/score"
+)
+
+// What the search does for a caller's hooks: it supplies nodes by bounds that hold whatever they
+// answer, and leaves the evaluation to Query.Decide.
+
+// verify has Decide evaluate a node. Unless violations is undecided, x.evicted is the proposal.
+func (x *search) verify(node int, violations int64) {
+	var p *Proposal
+	if violations != undecided {
+		r := &x.rows[node]
+		p = &x.proposal
+		*p = Proposal{r.refs(x.evicted, p.Refs[:0]), violations, r.grouped > 0}
+	}
+	if found, ok := x.Decide(node, p); ok && x.beats(&found, node) {
+		x.improve(node, &found)
+	}
+}
+
+// keepTies makes the best so far lose every tie, so that no bound excludes an equal: its node
+// comes after all others, and it is the worst by the criteria that do not count.
+func (x *search) keepTies() {
+	x.bestNode = len(x.rows)
+	if x.Policy.Order == nil || !x.byLevels() {
+		return
+	}
+	b, worst := &x.bestScore, &score.Worst
+	for _, criterion := range best.Default[len(x.Policy.Order):] {
+		switch criterion {
+		case best.Top:
+			b.Top = worst.Top
+		case best.Sum:
+			b.Sum = worst.Sum
+		case best.Pods:
+			b.Pods = worst.Pods
+		case best.Start:
+			b.Start = worst.Start
+		}
+	}
+}
+
+// enoughEligible reports whether the residents that are not spared can cover what is missing on a
+// node, at a priority that could still win. It asks only about those that request something that
+// is missing, and stops as soon as the answer is known.
+func (x *search) enoughEligible(node int) bool {
+	if !x.shortages(node) {
+		return false
+	}
+	r := &x.rows[node]
+	from := r.below(x.Priority)
+	if b := &x.bestScore; b.Violations == 0 && b.Top < int64(x.Priority) && r.odd == 0 && x.byLevels() {
+		from = r.below(int32(b.Top) + 1)
+	}
+	for _, s := range x.short {
+		slack, missing := -s.missing, s.missing
+		for i := from; i < len(r.residents); i++ {
+			slack += x.request(r, i, s.dim)
+		}
+		for i := len(r.residents) - 1; slack >= 0 && missing > 0; i-- {
+			switch amount := x.request(r, i, s.dim); {
+			case amount == 0:
+			case x.Spared(node, r.residents[i].ref):
+				slack -= amount
+			default:
+				missing -= amount
+			}
+		}
+		if slack < 0 {
+			return false
+		}
+	}
+	return true
+}
