@@ -1,0 +1,132 @@
+package ledger
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// A Budget is a PDB at one moment. It is never modified.
+type Budget struct {
+	// PDB is a copy with a corrected status: DisruptionsAllowed is what is left, and
+	// DisruptedPods names the pods whose eviction costs nothing.
+	PDB *policyv1.PodDisruptionBudget
+
+	source   *policyv1.PodDisruptionBudget
+	selector labels.Selector
+}
+
+// The rules of kube-scheduler 1.37 ignore an empty selector and a pod without labels, both of
+// which the disruption controller counts. These stand-ins mean the same and are not ignored.
+var (
+	everything = &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+		{Key: "preemption.invalid/never-set", Operator: metav1.LabelSelectorOpDoesNotExist}}}
+	// NoLabels stands in for the labels of a pod that has none.
+	NoLabels = map[string]string{"preemption.invalid/no-labels": ""}
+)
+
+func newBudget(pdb *policyv1.PodDisruptionBudget) *Budget {
+	corrected := *pdb
+	selector, err := metav1.LabelSelectorAsSelector(pdb.Spec.Selector)
+	if err != nil {
+		selector = labels.Nothing()
+	}
+	if selector.Empty() {
+		corrected.Spec.Selector = everything
+	}
+	return &Budget{PDB: &corrected, source: pdb, selector: selector}
+}
+
+// Name returns the namespace and name of the PDB.
+func (b *Budget) Name() types.NamespacedName {
+	return types.NamespacedName{Namespace: b.PDB.Namespace, Name: b.PDB.Name}
+}
+
+func (b *Budget) equal(o *Budget) bool {
+	return b.source == o.source && b.PDB.Status.DisruptionsAllowed == o.PDB.Status.DisruptionsAllowed &&
+		maps.Equal(b.PDB.Status.DisruptedPods, o.PDB.Status.DisruptedPods)
+}
+
+// Budgets are all PDBs at one moment. They are never modified.
+type Budgets struct {
+	byName      map[types.NamespacedName]*Budget
+	byNamespace map[string][]*Budget // sorted by name
+}
+
+func newBudgets(list []*Budget) *Budgets {
+	slices.SortFunc(list, func(a, b *Budget) int { return cmp.Compare(a.PDB.Name, b.PDB.Name) })
+	all := &Budgets{make(map[types.NamespacedName]*Budget, len(list)), map[string][]*Budget{}}
+	for _, b := range list {
+		all.byName[b.Name()] = b
+		all.byNamespace[b.PDB.Namespace] = append(all.byNamespace[b.PDB.Namespace], b)
+	}
+	return all
+}
+
+// Get returns a budget, or nil.
+func (all *Budgets) Get(name types.NamespacedName) *Budget { return all.byName[name] }
+
+// All returns the budgets in no particular order.
+func (all *Budgets) All() iter.Seq2[types.NamespacedName, *Budget] { return maps.All(all.byName) }
+
+func (all *Budgets) matching(pod *v1.Pod) iter.Seq[*Budget] {
+	return func(yield func(*Budget) bool) {
+		for _, b := range all.byNamespace[pod.Namespace] {
+			if b.selector.Matches(labels.Set(pod.Labels)) && !yield(b) {
+				return
+			}
+		}
+	}
+}
+
+// A Tally counts evictions against budgets.
+type Tally struct {
+	budgets *Budgets
+	used    map[*Budget]int32
+}
+
+// Tally returns a tally without evictions.
+func (all *Budgets) Tally() Tally { return Tally{all, map[*Budget]int32{}} }
+
+// Try counts the eviction of all the pods if every budget allows that. Otherwise it counts
+// none and returns the budgets that do not.
+func (t Tally) Try(pods []*v1.Pod) (exceeded []*Budget) {
+	if _, exceeded = t.add(pods, 1); len(exceeded) > 0 {
+		t.add(pods, -1)
+	}
+	return exceeded
+}
+
+// Violations returns how many of the pods violate a budget if all are evicted.
+func (all *Budgets) Violations(pods []*v1.Pod) int {
+	violations, _ := all.Tally().add(pods, 1)
+	return violations
+}
+
+func (t Tally) add(pods []*v1.Pod, n int32) (violations int, exceeded []*Budget) {
+	for _, pod := range pods {
+		violates := false
+		for b := range t.budgets.matching(pod) {
+			if _, free := b.PDB.Status.DisruptedPods[pod.Name]; free || pod.DeletionTimestamp != nil {
+				continue
+			}
+			if t.used[b] += n; t.used[b] > b.PDB.Status.DisruptionsAllowed {
+				violates = true
+				if !slices.Contains(exceeded, b) {
+					exceeded = append(exceeded, b)
+				}
+			}
+		}
+		if violates {
+			violations++
+		}
+	}
+	return violations, exceeded
+}
