@@ -2,24 +2,30 @@ package decide
 
 import (
 	"context"
+	"slices"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	corelisters "k8s.io/client-go/listers/core/v1"
+	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
+
+	"example.com/preemption/scheduler/internal/ledger"
 )
 
-// narrowed are the statuses of the filter phase with one node to look at. Get
-// tells all: the preemptor's eligibility depends on the status of its nominated
-// node.
+// narrowed are the statuses of the filter phase with one node to look at, or with
+// none if that is "". Get tells all: the preemptor's eligibility depends on the
+// status of its nominated node.
 type narrowed struct {
 	fwk.NodeToStatusReader
 	node string
 }
 
 func (n narrowed) NodesForStatusCode(nodes fwk.NodeInfoLister, code fwk.Code) ([]fwk.NodeInfo, error) {
-	if n.Get(n.node).Code() != code {
+	if n.node == "" || n.Get(n.node).Code() != code {
 		return nil, nil
 	}
 	info, err := nodes.Get(n.node)
@@ -47,19 +53,28 @@ type podRead struct {
 
 func (r podRead) Get(string) (*v1.Pod, error) { return r.pod, nil }
 
-// check is kube-scheduler's dry run with its result compared. Victims may differ
-// where they are equals: kube-scheduler leaves their order to chance.
+// check is the dry run of the chosen node, and the last step before the evictions.
 type check struct {
 	upstream.Interface
-	want      *Decision
-	agreed    bool
-	agreement Agreement
-	found     string
+	d           *Decider
+	guard       *guard // nil without a policy
+	want        *Decision
+	agreed      bool
+	agreement   Agreement
+	found       string
+	reservation *ledger.Reservation
 }
 
+// SelectVictimsOnNode confirms the library's victims under a policy. Otherwise it compares
+// kube-scheduler's with them, which may differ among equals: it leaves their order to chance.
 func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, preemptor *v1.Pod, node fwk.NodeInfo,
 	potential []*upstream.DomainVictim, budgets []*policyv1.PodDisruptionBudget) ([]*v1.Pod, int, *fwk.Status) {
-	victims, violations, status := c.Interface.SelectVictimsOnNode(ctx, cycle, preemptor, node, potential, budgets)
+	victims, violations, status := c.want.Victims, c.want.Violations, (*fwk.Status)(nil)
+	if c.guard == nil {
+		victims, violations, status = c.Interface.SelectVictimsOnNode(ctx, cycle, preemptor, node, potential, budgets)
+	} else {
+		status = c.confirm(ctx, cycle, preemptor, node, potential)
+	}
 	switch {
 	case !status.IsSuccess():
 		c.agreement, c.found = Refused, status.Message()
@@ -70,9 +85,52 @@ func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, p
 			c.found += v.Namespace + "/" + v.Name + " "
 		}
 		return nil, 0, fwk.NewStatus(fwk.Unschedulable, "the choice of the node does not hold")
+	case c.guard == nil:
+		c.reservation, _ = c.d.evictions.reserve(victims, false)
 	}
+	c.d.evictions.begin(preemptor, c.want.Node, c.reservation)
 	c.agreed = true
 	return victims, violations, status
+}
+
+// confirm admits the library's victims if kube-scheduler could evict exactly these, in whole
+// groups, and the profile's filters pass without them.
+func (c *check) confirm(ctx context.Context, cycle fwk.CycleState, preemptor *v1.Pod, node fwk.NodeInfo, potential []*upstream.DomainVictim) *fwk.Status {
+	chosen := sets.New[types.UID]()
+	for _, pod := range c.want.Victims {
+		chosen.Insert(pod.UID)
+	}
+	isChosen := func(p fwk.PodInfo) bool { return chosen.Has(p.GetPod().UID) }
+	for _, v := range potential {
+		if !slices.ContainsFunc(v.Pods(), isChosen) {
+			continue
+		}
+		for _, info := range v.Pods() {
+			pod, on := info.GetPod(), v.AffectedNodes()[info.GetPod().Spec.NodeName]
+			if !isChosen(info) || !c.d.mayEvict(preemptor, v) {
+				return fwk.NewStatus(fwk.Unschedulable, "pod "+klog.KObj(pod).String()+" may not be evicted, or only with its group")
+			}
+			chosen.Delete(pod.UID)
+			if pod.Spec.NodeName == node.Node().Name {
+				if err := node.RemovePod(klog.FromContext(ctx), pod); err != nil {
+					return fwk.AsStatus(err)
+				}
+				on = node
+			}
+			if status := c.d.handle.RunPreFilterExtensionRemovePod(ctx, cycle, preemptor, info, on); !status.IsSuccess() {
+				return status
+			}
+		}
+	}
+	if len(chosen) > 0 {
+		return fwk.NewStatus(fwk.Unschedulable, "a victim is not on the node")
+	}
+	if status := c.d.handle.RunFilterPluginsWithNominatedPods(ctx, cycle, preemptor, node); !status.IsSuccess() {
+		return status
+	}
+	var err error
+	c.reservation, err = c.guard.admit(c.want.Victims)
+	return fwk.AsStatus(err)
 }
 
 // PodEligibleToPreemptOthers counts as a refusal unless the dry run follows.

@@ -15,15 +15,19 @@ import (
 
 // crossCheck runs kube-scheduler's whole search, over every node, and compares
 // its choice with the library's by the five criteria; and with the choice that
-// its sample would have led to.
-func (d *Decider) crossCheck(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader, budgets budgetLister, decision *Decision) {
+// its sample would have led to. Under a policy the search keeps to that.
+func (d *Decider) crossCheck(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader, budgets budgetLister, g *guard, decision *Decision) {
 	logger := klog.FromContext(ctx)
 	nodes, err := statuses.NodesForStatusCode(d.handle.SnapshotSharedLister().NodeInfos(), fwk.Unschedulable)
 	if err != nil || len(nodes) == 0 {
 		logger.Error(err, "The decision cannot be cross-checked", "pod", klog.KObj(pod), "nodes", len(nodes))
 		return
 	}
-	all, _, err := d.evaluator.DryRunPreemption(ctx, cycle, decision.Pod, nodes, budgets.budgets, 0, int32(len(nodes)))
+	search := d.evaluator
+	if g != nil {
+		search = g.evaluator(decision.Pod, d.evictions.executor)
+	}
+	all, _, err := search.DryRunPreemption(ctx, cycle, decision.Pod, nodes, budgets.budgets, 0, int32(len(nodes)))
 	if err != nil && len(all) == 0 {
 		logger.Error(err, "The decision cannot be cross-checked", "pod", klog.KObj(pod))
 		return

@@ -7,8 +7,11 @@
 // evaluator and executor by narrowing the statuses of the filter phase to that
 // node. The evaluator's dry run of the node has the last word: if it refuses, or
 // comes to another number of victims or budget violations, kube-scheduler's whole
-// search decides instead. Where the library has no candidate, the evaluator gets
-// the statuses as they are, so that it checks that, too, and messages stay.
+// search decides instead. Where the library has no candidate, the Decider builds
+// kube-scheduler's message itself, unless the profile has custom filter plugins.
+//
+// Under a [Policy] the library's own victims are evicted, once the profile's filters
+// have passed without them, and kube-scheduler's search keeps to the policy too.
 //
 // The package imports neither the registry of plugins nor the plugin
 // DefaultPreemption, so that it can be put into that plugin as well.
@@ -16,18 +19,17 @@ package decide
 
 import (
 	"context"
-	"fmt"
 	"sync"
-	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/klog/v2"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
 )
 
 // Options adjust a Decider. The zero value looks at every node and leaves the
@@ -57,6 +59,9 @@ type Decider struct {
 	evaluator *upstream.Evaluator // kube-scheduler's own, over all nodes it likes
 	options   Options
 	profile   profile
+	policy    Policy
+	evictions evictions
+	held      heldPods
 
 	mu    sync.Mutex
 	state *state
@@ -76,6 +81,8 @@ func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *up
 		evaluator: evaluator,
 		options:   options,
 		profile:   profile{handle: handle},
+		evictions: evictions{executor: executor},
+		held:      heldPods{pods: map[types.UID]heldPod{}},
 		state:     state,
 	}, nil
 }
@@ -83,143 +90,20 @@ func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *up
 // Preempt does what Evaluator.Preempt of kube-scheduler does, with the library
 // choosing the node.
 func (d *Decider) Preempt(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
-	decision, budgets := d.decide(ctx, cycle, pod, statuses)
-	defer func() {
-		if d.options.Observe != nil {
-			d.options.Observe(decision)
-		}
-	}()
-	e := d.evaluatorOf(decision.Pod)
-	if decision.Outcome != Preempts {
-		result, status := e.Preempt(ctx, cycle, pod, statuses)
-		if status.IsSuccess() && (decision.Outcome == Unhelpful || decision.Outcome == Ineligible) {
-			decision.Agreement = Refused
-			klog.FromContext(ctx).Info("Preemption helps where the library found that it does not", "pod", klog.KObj(pod), "outcome", decision.Outcome, "node", result.NominatedNodeName)
-		}
-		d.nominated(pod, result)
-		return result, status
-	}
-
-	if d.options.CrossCheck {
-		d.crossCheck(ctx, cycle, pod, statuses, budgets, &decision)
-	}
-	if decision.Agreement != Worse {
-		started := time.Now()
-		c := &check{Interface: d.evaluator.Interface, want: &decision}
-		checked := *e
-		checked.Interface, checked.PdbLister = c, budgets
-		result, status := checked.Preempt(ctx, cycle, pod, narrowed{statuses, decision.Node})
-		decision.Checking = time.Since(started)
-		if c.agreed {
-			d.nominated(pod, result)
-			return result, status
-		}
-		decision.Agreement = c.agreement
-		klog.FromContext(ctx).Info("The dry run of the chosen node does not bear the library out", "pod", klog.KObj(pod), "node", decision.Node,
-			"agreement", c.agreement, "victims", len(decision.Victims), "violations", decision.Violations, "found", c.found)
-	}
-	result, status := e.Preempt(ctx, cycle, pod, statuses)
+	a := &attempt{Decider: d, ctx: ctx, cycle: cycle, pod: pod, statuses: statuses, guard: d.newGuard(corev1helpers.PodPriority(pod))}
+	result, status := a.run()
 	d.nominated(pod, result)
+	if a.guard != nil {
+		if status.IsSuccess() {
+			a.guard.held = hold{}
+		}
+		a.decision.HeldBy = sets.List(a.guard.held.rules)
+		d.held.set(a.guard.held, pod)
+	}
+	if d.options.Observe != nil {
+		d.options.Observe(a.decision)
+	}
 	return result, status
-}
-
-// evaluatorOf returns kube-scheduler's evaluator for a pod as the library read it,
-// nil if it could not.
-func (d *Decider) evaluatorOf(pod *v1.Pod) *upstream.Evaluator {
-	if pod == nil {
-		return d.evaluator
-	}
-	e := *d.evaluator
-	e.PodLister = oneReading{pod: pod}
-	return &e
-}
-
-// decide brings the state in step and asks the library. The budgets are those
-// that it charged, in its order.
-func (d *Decider) decide(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (Decision, budgetLister) {
-	latest, err := d.evaluator.PodLister.Pods(pod.Namespace).Get(pod.Name)
-	if err != nil {
-		return Decision{Reason: "the pod is gone"}, budgetLister{}
-	}
-	pod = latest
-	left := func(format string, args ...any) (Decision, budgetLister) {
-		return Decision{Pod: pod, Reason: fmt.Sprintf(format, args...)}, budgetLister{}
-	}
-	if pod.Spec.NodeName != "" {
-		return left("the pod is on a node and preempts for its resize")
-	}
-	for _, x := range d.handle.Extenders() {
-		if x.SupportsPreemption() && x.IsInterested(pod) {
-			return left("extender %s has a say", x.Name())
-		}
-	}
-
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	started := time.Now()
-	if err := d.state.follow(pod.UID); err != nil {
-		klog.FromContext(ctx).Error(err, "The library cannot follow the scheduler's snapshot")
-		return left("the state cannot be followed")
-	}
-	inStep := time.Now()
-	decision, err := d.ask(ctx, cycle, pod, statuses)
-	if err != nil {
-		klog.FromContext(ctx).V(2).Info("The library comes to no decision", "pod", klog.KObj(pod), "err", err)
-		return left("the library failed")
-	}
-	decision.Following, decision.Deciding = inStep.Sub(started), time.Since(inStep)
-	return decision, d.state.budgetLister()
-}
-
-// attempts bounds how often a decision is made anew because the nominations on
-// the chosen node had changed.
-const attempts = 8
-
-// ask has the library decide.
-func (d *Decider) ask(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (Decision, error) {
-	preemptor, err := d.state.convert(pod)
-	if err != nil {
-		return Decision{}, err
-	}
-	filters, rest := d.profile.filters(ctx, cycle, pod, statuses, d.state)
-	e := preemption.Evaluator{
-		Filters:  filters,
-		Statuses: rest.known(),
-		Sampling: d.options.Sampling,
-		Eligible: d.eligible(pod),
-		Compare:  d.compare(),
-	}
-	for range attempts {
-		r, err := e.Preempt(ctx, d.state.cluster, preemptor)
-		if err != nil {
-			return Decision{}, err
-		}
-		decision := Decision{Pod: pod, Nodes: len(d.state.cluster.Nodes()), FilterRuns: rest.runs}
-		switch r.Outcome {
-		case preemption.OutcomePreempt:
-			changed, err := d.state.nominations(r.Node.Name)
-			if err != nil {
-				return Decision{}, err
-			}
-			if changed {
-				continue
-			}
-			decision.Outcome, decision.Node, decision.Violations = Preempts, r.Node.Name, r.Violations
-			for _, v := range r.Victims {
-				for _, p := range v.Pods {
-					decision.Victims = append(decision.Victims, kube.PodOf(p))
-				}
-			}
-		case preemption.OutcomeUnhelpful:
-			decision.Outcome = Unhelpful
-		case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
-			decision.Outcome = Ineligible
-		default:
-			return Decision{}, fmt.Errorf("outcome %s after the filters have refused the pod everywhere", r.Outcome)
-		}
-		return decision, nil
-	}
-	return Decision{}, fmt.Errorf("nominations changed %d times", attempts)
 }
 
 // nominated takes note of what the scheduler is about to do with the pod's

@@ -17,6 +17,8 @@ type Decision struct {
 	Node       string
 	Victims    []*v1.Pod
 	Violations int
+	// HeldBy are the rules of the policy that keep the pod pending, whoever searched.
+	HeldBy []Rule
 
 	// Nodes is how many nodes the decision ranged over; FilterRuns how often the
 	// profile's filters ran on one for it.

@@ -10,13 +10,28 @@ import (
 	"example.com/preemption/kube"
 )
 
-// eligible is the plugin's IsEligiblePod in the library's terms, nil for the
-// default.
-func (d *Decider) eligible(preemptor *v1.Pod) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+// isEligiblePod returns the plugin's IsEligiblePod, nil for the default.
+func (d *Decider) isEligiblePod() func(fwk.NodeInfo, upstream.Victim, *v1.Pod) bool {
 	if d.options.IsEligiblePod == nil {
 		return nil
 	}
-	eligible := d.options.IsEligiblePod()
+	return d.options.IsEligiblePod()
+}
+
+// moreImportant returns the plugin's MoreImportantVictim, or else the default.
+func (d *Decider) moreImportant() func(a, b upstream.Victim) bool {
+	if d.options.MoreImportantVictim != nil {
+		if more := d.options.MoreImportantVictim(); more != nil {
+			return more
+		}
+	}
+	return upstream.MoreImportantVictim
+}
+
+// eligible is the plugin's IsEligiblePod in the library's terms, nil for the
+// default.
+func (d *Decider) eligible(preemptor *v1.Pod) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+	eligible := d.isEligiblePod()
 	if eligible == nil {
 		return nil
 	}
@@ -37,16 +52,18 @@ func (d *Decider) compare() func(a, b *preemption.Victim) int {
 	if more == nil {
 		return nil
 	}
-	return func(a, b *preemption.Victim) int {
-		x, y := victimOf(a), victimOf(b)
-		switch {
-		case more(x, y):
-			return 1
-		case more(y, x):
-			return -1
-		}
-		return 0
+	return func(a, b *preemption.Victim) int { return compareBy(more, victimOf(a), victimOf(b)) }
+}
+
+// compareBy is positive if a is the more important victim.
+func compareBy(more func(a, b upstream.Victim) bool, a, b upstream.Victim) int {
+	switch {
+	case more(a, b):
+		return 1
+	case more(b, a):
+		return -1
 	}
+	return 0
 }
 
 var keyTypes = map[preemption.VictimKind]fwk.EntityKeyType{

@@ -69,9 +69,21 @@ func alike(a, b *v1.Pod) bool {
 	return a.ResourceVersion == b.ResourceVersion || a.Generation > 0 && a.Generation == b.Generation && maps.Equal(a.Labels, b.Labels)
 }
 
+// refreshNominations calls nominations for each node.
+func (s *state) refreshNominations(nodes []*preemption.Node) (changed bool, err error) {
+	for _, n := range nodes {
+		here, err := s.nominations(n.Name)
+		if err != nil {
+			return true, err
+		}
+		changed = changed || here
+	}
+	return changed, nil
+}
+
 // nominations makes the nominations to a node what the nominator says and reports
 // whether that changed anything. The nominator locks the queue and copies every
-// pod, so it must not be asked about all nodes.
+// pod, so a decision that finds a node must not ask about all.
 func (s *state) nominations(node string) (changed bool, err error) {
 	infos := s.handle.NominatedPodsForNode(node)
 	here := make(map[types.UID]bool, len(infos))

@@ -18,6 +18,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/ledger"
 )
 
 // objects are the budgets and groups, by informers.
@@ -25,6 +26,10 @@ type objects struct {
 	budgets    policylisters.PodDisruptionBudgetLister
 	groups     schedulingv1beta1.PodGroupLister           // nil: the scheduler does not know them
 	composites schedulingv1alpha3.CompositePodGroupLister // likewise
+
+	// corrected, if not nil, replaces the informer's budgets; applied is what the cluster
+	// has of them.
+	corrected, applied *ledger.Budgets
 
 	// charged are the budgets in the cluster's order, from known. The slice is
 	// replaced when it changes.
@@ -57,7 +62,7 @@ func newObjects(f informers.SharedInformerFactory, features feature.Features, e 
 
 // forget is for a cluster that is built afresh, without budgets and groups.
 func (o *objects) forget() {
-	o.charged = nil
+	o.charged, o.applied = nil, nil
 	o.known = map[types.NamespacedName]*policyv1.PodDisruptionBudget{}
 	o.has = map[string]map[types.NamespacedName]bool{"budget": {}, "group": {}, "composite": {}}
 }
@@ -87,8 +92,11 @@ func (o *objects) all() (budgets, groups, composites map[types.NamespacedName]bo
 
 // apply makes the budgets and groups of those names what the informers say.
 func (o *objects) apply(c *preemption.Cluster, noted *changes) error {
+	if o.corrected != nil {
+		noted.budgets = o.corrections()
+	}
 	err := apply(o, "budget", noted.budgets, func(ns, name string) (*preemption.PodDisruptionBudget, error) {
-		b, err := o.budgets.PodDisruptionBudgets(ns).Get(name)
+		b, err := o.budget(ns, name)
 		if err != nil {
 			return nil, err
 		}
@@ -121,6 +129,33 @@ func (o *objects) apply(c *preemption.Cluster, noted *changes) error {
 		}, c.SetCompositePodGroup, c.RemoveCompositePodGroup)
 	}
 	return err
+}
+
+// corrections returns the names of the corrected budgets that differ from the cluster's.
+func (o *objects) corrections() map[types.NamespacedName]bool {
+	if o.applied == o.corrected {
+		return nil
+	}
+	o.applied = o.corrected
+	names := maps.Clone(o.has["budget"])
+	for name, b := range o.corrected.All() {
+		if names[name] && o.known[name] == b.PDB {
+			delete(names, name)
+		} else {
+			names[name] = true
+		}
+	}
+	return names
+}
+
+func (o *objects) budget(namespace, name string) (*policyv1.PodDisruptionBudget, error) {
+	if o.corrected == nil {
+		return o.budgets.PodDisruptionBudgets(namespace).Get(name)
+	}
+	if b := o.corrected.Get(types.NamespacedName{Namespace: namespace, Name: name}); b != nil {
+		return b.PDB, nil
+	}
+	return nil, apierrors.NewNotFound(policyv1.Resource("poddisruptionbudgets"), name)
 }
 
 // apply sets or removes objects of one kind, in the order of their names, so that

@@ -56,10 +56,14 @@ func (p *profile) look(ctx context.Context) {
 	}
 }
 
-// filters returns the profile's filters for one preemptor. Where NodeResourcesFit
-// does what the library's own filter does, that one takes its place, and the
-// library knows which nodes are worth a look; elsewhere it has to look at all.
-// The last of the filters stands for the rest of the profile.
+// inTree are the Filter plugins that are known to keep the contract of a dry run.
+var inTree = ofNode.Union(sets.New(names.NodePorts, names.NodeResourcesFit, names.VolumeRestrictions, names.NodeVolumeLimits,
+	names.PodTopologySpread, names.InterPodAffinity, names.DynamicResources))
+
+// filters returns the profile's filters for one preemptor. Where a plugin does what
+// one of the library's own filters does, that one takes its place; with
+// NodeResources the library knows which nodes are worth a look, elsewhere it has to
+// look at all. The last of the filters stands for the rest of the profile.
 func (p *profile) filters(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader, s *state) (filters []preemption.Filter, rest *profileFilter) {
 	p.once.Do(func() { p.look(ctx) })
 	skipped := cycle.GetSkipFilterPlugins()
@@ -68,16 +72,47 @@ func (p *profile) filters(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod
 		return []preemption.Filter{f}, f
 	}
 	for _, name := range p.plugins {
-		switch {
-		case skipped.Has(name):
-		case name == names.NodeResourcesFit && p.fits(pod):
-			filters = append(filters, preemption.NodeResources())
-			f.skip = skipped.Union(sets.New(name))
-		default:
+		if skipped.Has(name) {
+			continue
+		}
+		if builtin := p.builtin(name, pod); builtin != nil {
+			filters = append(filters, builtin)
+			f.skip = f.skip.Union(sets.New(name))
+		} else {
 			f.plugins = append(f.plugins, name)
 		}
 	}
 	return append(filters, f), f
+}
+
+// inOrder returns the same filters in the profile's order, on which a node's status depends.
+func (p *profile) inOrder(rest *profileFilter) []preemption.Filter {
+	var filters []preemption.Filter
+	var run *profileFilter // consecutive plugins of the rest
+	for _, name := range p.plugins {
+		switch {
+		case rest.cycle.GetSkipFilterPlugins().Has(name):
+		case rest.skip.Has(name):
+			filters, run = append(filters, p.builtin(name, rest.pod)), nil
+		default:
+			if run == nil {
+				run = new(*rest)
+				run.plugins, run.skip = nil, rest.skip.Union(sets.New(p.plugins...))
+				filters = append(filters, run)
+			}
+			run.plugins = append(run.plugins, name)
+			run.skip.Delete(name)
+		}
+	}
+	return filters
+}
+
+// builtin returns the library's filter that treats the pod as the plugin does, or nil.
+func (p *profile) builtin(plugin string, pod *v1.Pod) preemption.Filter {
+	if plugin == names.NodeResourcesFit && p.fits(pod) {
+		return preemption.NodeResources()
+	}
+	return nil
 }
 
 // fits reports whether the library's filter of resources judges the pod as

@@ -14,6 +14,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/ledger"
 )
 
 // state is the library's cluster, kept in step with the scheduler's snapshot.
@@ -387,6 +388,9 @@ func (s *state) counted(info fwk.PodInfo) (*preemption.Pod, error) {
 		note(name, n)
 	}
 	pod, err := kube.PodRequesting(info.GetPod(), requests, nil)
+	if err == nil && len(pod.Labels) == 0 && s.objects.corrected != nil {
+		pod.Labels = ledger.NoLabels
+	}
 	return s.ungrouped(pod), err
 }
 

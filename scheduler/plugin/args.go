@@ -1,9 +1,15 @@
 package plugin
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	configv1 "k8s.io/kube-scheduler/config/v1"
@@ -13,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"example.com/preemption"
+	"example.com/preemption/scheduler/decide"
 )
 
 // Args is the configuration of the plugin in a KubeSchedulerConfiguration, under
@@ -29,6 +36,21 @@ type Args struct {
 	// chosen node (None, the default), or in addition by its whole search (Full),
 	// which takes as long as there are nodes to search.
 	CrossCheck string `json:"crossCheck,omitempty"`
+
+	// Budgets says what PodDisruptionBudgets mean: a preference as in kube-scheduler
+	// (AsUpstream, the default), a preference with violations counted exactly and
+	// without the lag of their statuses (Exact), or a limit (Respected).
+	Budgets string `json:"budgets,omitempty"`
+	// ViolateBudgetsFromPriority lets preemptors of this priority and above treat
+	// Respected as Exact. Nil, the default, lets none.
+	ViolateBudgetsFromPriority *int32 `json:"violateBudgetsFromPriority,omitempty"`
+	// Victims says how victims are chosen on a node: greedily as in kube-scheduler
+	// (Reprieve, the default), or as the best of all sets (Best).
+	Victims string `json:"victims,omitempty"`
+	// MinRunTime protects a pod for so long after its start, such as "10m".
+	MinRunTime string `json:"minRunTime,omitempty"`
+	// NeverEvict selects pods of any namespace that are never victims.
+	NeverEvict *metav1.LabelSelector `json:"neverEvict,omitempty"`
 }
 
 // The values of Args.
@@ -37,6 +59,19 @@ const (
 	NodesSample    = "Sample"
 	CrossCheckNone = "None"
 	CrossCheckFull = "Full"
+
+	BudgetsAsUpstream = "AsUpstream"
+	BudgetsExact      = "Exact"
+	BudgetsRespected  = "Respected"
+	VictimsReprieve   = "Reprieve"
+	VictimsBest       = "Best"
+)
+
+var (
+	budgetPolicies = map[string]preemption.BudgetPolicy{
+		BudgetsAsUpstream: preemption.BudgetsAsUpstream, BudgetsExact: preemption.BudgetsExact, BudgetsRespected: preemption.BudgetsRespected,
+	}
+	victimPolicies = map[string]preemption.VictimPolicy{VictimsReprieve: preemption.VictimsReprieve, VictimsBest: preemption.VictimsBest}
 )
 
 type victim = upstream.Victim
@@ -54,7 +89,7 @@ func parseArgs(in runtime.Object) (*Args, error) {
 	case *config.DefaultPreemptionArgs:
 		args.MinCandidateNodesPercentage, args.MinCandidateNodesAbsolute = &x.MinCandidateNodesPercentage, &x.MinCandidateNodesAbsolute
 	default:
-		return nil, fmt.Errorf("args: they are of type %T, want an object with nodes, crossCheck, minCandidateNodesPercentage, minCandidateNodesAbsolute", in)
+		return nil, fmt.Errorf("args: they are of type %T, want an object with the fields of plugin.Args", in)
 	}
 	args.complete()
 	return args, args.validate()
@@ -75,6 +110,7 @@ func (a *Args) complete() {
 	if a.CrossCheck == "" {
 		a.CrossCheck = CrossCheckNone
 	}
+	a.Budgets, a.Victims = cmp.Or(a.Budgets, BudgetsAsUpstream), cmp.Or(a.Victims, VictimsReprieve)
 }
 
 func (a *Args) validate() error {
@@ -86,13 +122,56 @@ func (a *Args) validate() error {
 	if a.CrossCheck != CrossCheckNone && a.CrossCheck != CrossCheckFull {
 		wrong = append(wrong, field.NotSupported(path.Child("crossCheck"), a.CrossCheck, []string{CrossCheckNone, CrossCheckFull}))
 	}
-	if err := wrong.ToAggregate(); err != nil {
+	_, more := a.policy()
+	if err := append(wrong, more...).ToAggregate(); err != nil {
 		return err
 	}
 	return validation.ValidateDefaultPreemptionArgs(path, &config.DefaultPreemptionArgs{
 		MinCandidateNodesPercentage: *a.MinCandidateNodesPercentage,
 		MinCandidateNodesAbsolute:   *a.MinCandidateNodesAbsolute,
 	})
+}
+
+// PolicyOf validates the plugin's arguments, as kube-scheduler passes them from a
+// configuration, and returns the policy that they describe.
+func PolicyOf(args runtime.Object) (decide.Policy, error) {
+	parsed, err := parseArgs(args)
+	if err != nil {
+		return decide.Policy{}, err
+	}
+	policy, _ := parsed.policy()
+	return policy, nil
+}
+
+// policy converts completed arguments.
+func (a *Args) policy() (p decide.Policy, wrong field.ErrorList) {
+	path := field.NewPath("args")
+	var known bool
+	if p.Budgets, known = budgetPolicies[a.Budgets]; !known {
+		wrong = append(wrong, field.NotSupported(path.Child("budgets"), a.Budgets, slices.Sorted(maps.Keys(budgetPolicies))))
+	}
+	if p.Victims, known = victimPolicies[a.Victims]; !known {
+		wrong = append(wrong, field.NotSupported(path.Child("victims"), a.Victims, slices.Sorted(maps.Keys(victimPolicies))))
+	}
+	if p.ViolateBudgetsFromPriority = a.ViolateBudgetsFromPriority; a.ViolateBudgetsFromPriority != nil && a.Budgets != BudgetsRespected {
+		wrong = append(wrong, field.Invalid(path.Child("violateBudgetsFromPriority"), *a.ViolateBudgetsFromPriority, "needs budgets: Respected"))
+	}
+	var err error
+	if p.MinRunTime, err = time.ParseDuration(cmp.Or(a.MinRunTime, "0")); err != nil || p.MinRunTime < 0 {
+		wrong = append(wrong, field.Invalid(path.Child("minRunTime"), a.MinRunTime, "must be a duration of zero or more, such as 90s or 10m"))
+	}
+	if a.NeverEvict != nil {
+		path := path.Child("neverEvict")
+		invalid := metav1validation.ValidateLabelSelector(a.NeverEvict, metav1validation.LabelSelectorValidationOptions{}, path)
+		if p.NeverEvict, err = metav1.LabelSelectorAsSelector(a.NeverEvict); len(invalid) > 0 {
+			wrong = append(wrong, invalid...)
+		} else if err != nil {
+			wrong = append(wrong, field.Invalid(path, a.NeverEvict, err.Error()))
+		} else if p.NeverEvict.Empty() {
+			wrong = append(wrong, field.Required(path, "an empty selector would protect every pod: give matchLabels or matchExpressions, or remove it"))
+		}
+	}
+	return p, wrong
 }
 
 // sampling returns the sample to look at, nil for all nodes.

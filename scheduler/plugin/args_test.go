@@ -1,12 +1,16 @@
 package plugin
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/cmd/kube-scheduler/app/options"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 )
 
 func TestArgs(t *testing.T) {
@@ -16,6 +20,16 @@ func TestArgs(t *testing.T) {
 		{"nodes: Sample\ncrossCheck: Full\nminCandidateNodesPercentage: 0\nminCandidateNodesAbsolute: 1", ""},
 		{`{"nodes":"Some"}`, `args.nodes: Unsupported value: "Some": supported values: "All", "Sample"`},
 		{`{"crossCheck":"on"}`, `args.crossCheck: Unsupported value: "on": supported values: "None", "Full"`},
+		{"budgets: Respected\nvictims: Best\nminRunTime: 1h30m\nneverEvict: {matchLabels: {a: b}}\nviolateBudgetsFromPriority: 0", ""},
+		{"budgets: respected", `args.budgets: Unsupported value: "respected": supported values: "AsUpstream", "Exact", "Respected"`},
+		{"victims: Fewest", `args.victims: Unsupported value: "Fewest": supported values: "Best", "Reprieve"`},
+		{"minRunTime: -1s", `args.minRunTime: Invalid value: "-1s"`},
+		{"minRunTime: 600", `args.minRunTime: Invalid value: "600"`},
+		{"minRunTime: soon", `args.minRunTime: Invalid value: "soon"`},
+		{"neverEvict: {}", "args.neverEvict: Required value: an empty selector would protect every pod"},
+		{"neverEvict: a=b", "neverEvict"},
+		{"neverEvict: {matchExpressions: [{key: a, operator: Is}]}", `args.neverEvict.matchExpressions[0].operator: Invalid value: "Is"`},
+		{"violateBudgetsFromPriority: 7", "args.violateBudgetsFromPriority: Invalid value: 7: needs budgets: Respected"},
 		{`{"node":"All"}`, `unknown field "node"`},
 		{`{"minCandidateNodesPercentage":101}`, "args.minCandidateNodesPercentage: Invalid value: 101: not in valid range [0, 100]"},
 		{`{"minCandidateNodesPercentage":0,"minCandidateNodesAbsolute":0}`, "cannot be zero at the same time"},
@@ -47,4 +61,35 @@ func TestSampleConfiguration(t *testing.T) {
 		}
 	}
 	t.Errorf("no arguments for %s", Name)
+}
+
+// A configuration saved by 0e043fd means what it meant: every node, no cross-check, no policy.
+func TestSavedConfiguration(t *testing.T) {
+	c, err := options.LoadConfigFromFile(klog.Background(), "testdata/config-0e043fd.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	profile := c.Profiles[0]
+	enabled := func(name string) bool {
+		return slices.ContainsFunc(profile.Plugins.MultiPoint.Enabled, func(p config.Plugin) bool { return p.Name == name })
+	}
+	if profile.SchedulerName != "preemption-scheduler" || !enabled(Name) || enabled(names.DefaultPreemption) {
+		t.Errorf("profile %s with %v, want preemption-scheduler with %s in DefaultPreemption's place", profile.SchedulerName, profile.Plugins.MultiPoint.Enabled, Name)
+	}
+	saved := profile.PluginConfig[slices.IndexFunc(profile.PluginConfig, func(c config.PluginConfig) bool { return c.Name == Name })].Args
+	args, err := parseArgs(saved)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := &Args{Nodes: NodesAll, CrossCheck: CrossCheckNone, Budgets: BudgetsAsUpstream, Victims: VictimsReprieve}
+	want.MinCandidateNodesPercentage, want.MinCandidateNodesAbsolute = new(int32(10)), new(int32(100))
+	if d := cmp.Diff(want, args); d != "" {
+		t.Errorf("(- want, + got):\n%s", d)
+	}
+
+	// A PDB is still only a preference.
+	s := guarded()
+	s.args, s.nodes, s.pods = *args, s.nodes[:1], s.pods[:1]
+	b := newPolicyBench(t, s)
+	b.wantEvicts(urgent("a"), "n1", "web-1")
 }

@@ -34,8 +34,16 @@ var (
 		Subsystem: subsystem, Name: "better_than_sample_total", StabilityLevel: metrics.ALPHA,
 		Help: "Decisions better by kube-scheduler's criteria than what its sample of nodes would have led to. Counted by the cross-check only.",
 	}, []string{"profile"})
+	heldBack = metrics.NewCounterVec(&metrics.CounterOpts{
+		Subsystem: subsystem, Name: "held_back_total", StabilityLevel: metrics.ALPHA,
+		Help: "Attempts of single pods that a rule kept from preempting: budgets, minRunTime, neverEvict or accept.",
+	}, []string{"profile", "rule"})
+	heldBackPods = metrics.NewGaugeVec(&metrics.GaugeOpts{
+		Subsystem: subsystem, Name: "held_back_pods", StabilityLevel: metrics.ALPHA,
+		Help: "Pods that are pending because their victims are protected.",
+	}, []string{"profile"})
 	register = sync.OnceFunc(func() {
-		legacyregistry.MustRegister(decisions, latency, nodes, agreement, betterThanSample)
+		legacyregistry.MustRegister(decisions, latency, nodes, agreement, betterThanSample, heldBack, heldBackPods)
 	})
 )
 
@@ -49,7 +57,12 @@ func newObserver(profile string) observer {
 	return observer{profile}
 }
 
+func (o observer) heldBack(pods int) { heldBackPods.WithLabelValues(o.profile).Set(float64(pods)) }
+
 func (o observer) observe(d decide.Decision) {
+	for _, rule := range d.HeldBy {
+		heldBack.WithLabelValues(o.profile, rule.String()).Inc()
+	}
 	decisions.WithLabelValues(o.profile, d.Outcome.String()).Inc()
 	if d.Outcome == decide.Left {
 		return

@@ -15,7 +15,8 @@ import (
 
 func TestMetrics(t *testing.T) {
 	o := newObserver("metrics-test")
-	o.observe(decide.Decision{Outcome: decide.Left, Reason: "an extender has a say"})
+	o.observe(decide.Decision{Outcome: decide.Left, Reason: "an extender has a say", HeldBy: []decide.Rule{decide.RuleBudgets, decide.RuleMinRunTime}})
+	o.heldBack(4)
 	o.observe(decide.Decision{Outcome: decide.Unhelpful, Nodes: 7, Following: time.Millisecond, Deciding: time.Millisecond})
 	o.observe(decide.Decision{Outcome: decide.Preempts, Nodes: 7, Following: time.Millisecond, Deciding: time.Millisecond, Checking: time.Millisecond, BetterThanSample: true})
 	o.observe(decide.Decision{Outcome: decide.Preempts, Nodes: 7, Agreement: decide.Differs})
@@ -35,7 +36,7 @@ func TestMetrics(t *testing.T) {
 				}
 			}
 			if mine {
-				got = append(got, fmt.Sprint(name, " ", uint64(m.GetCounter().GetValue())+m.GetHistogram().GetSampleCount()))
+				got = append(got, fmt.Sprint(name, " ", uint64(m.GetCounter().GetValue()+m.GetGauge().GetValue())+m.GetHistogram().GetSampleCount()))
 			}
 		}
 	}
@@ -43,7 +44,8 @@ func TestMetrics(t *testing.T) {
 	want := []string{
 		"agreement_total agreed 2", "agreement_total differs 1", "better_than_sample_total 1",
 		"decision_duration_seconds checking 2", "decision_duration_seconds deciding 3", "decision_duration_seconds following 3",
-		"decisions_total left 1", "decisions_total preempts 2", "decisions_total unhelpful 1", "nodes_evaluated 3",
+		"decisions_total left 1", "decisions_total preempts 2", "decisions_total unhelpful 1",
+		"held_back_pods 4", "held_back_total budgets 1", "held_back_total minRunTime 1", "nodes_evaluated 3",
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("(- want, + got):\n%s", d)

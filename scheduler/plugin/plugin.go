@@ -3,10 +3,10 @@
 //
 //	command := app.NewSchedulerCommand(app.WithPlugin(plugin.Name, plugin.New(plugin.Name)))
 //
-// It is DefaultPreemption in all but the choice: the same evictions, events,
-// conditions and metrics, the same gates while a preemption is under way, the same
-// preemption of pod groups. See package decide for how the choice is made and
-// checked, and [Args] for the configuration.
+// By default it is DefaultPreemption in all but the choice: the same evictions,
+// events, conditions and metrics, the same gates while a preemption is under way,
+// the same preemption of pod groups. [Args] can make it keep PodDisruptionBudgets
+// and protect pods. See package decide for how the choice is made and checked.
 package plugin
 
 import (
@@ -23,6 +23,7 @@ import (
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 	"k8s.io/kubernetes/pkg/scheduler/metrics"
 
+	"example.com/preemption"
 	"example.com/preemption/scheduler/decide"
 )
 
@@ -42,6 +43,13 @@ type Plugin struct {
 	// runs.
 	IsEligiblePod       defaultpreemption.IsEligiblePodFunc
 	MoreImportantVictim defaultpreemption.MoreImportantVictimFunc
+
+	// Accept may refuse the victims on a node, and Orders replaces the criteria that
+	// choose between nodes, as in [preemption.Evaluator]. They apply to single
+	// preemptors, not to pod groups, and must be set before the scheduler runs. Accept
+	// may be called concurrently. With victims: Best, Orders must be built-in ones.
+	Accept func(preemptor *preemption.Pod, n *preemption.Node, victims []*preemption.Victim) preemption.Status
+	Orders []preemption.Order
 }
 
 var (
@@ -97,7 +105,19 @@ func newPlugin(ctx context.Context, name string, args *Args, handle fwk.Handle, 
 		MoreImportantVictim: func() func(a, b victim) bool { return p.MoreImportantVictim },
 		Observe:             observe,
 	})
-	return p, err
+	if err != nil {
+		return nil, err
+	}
+	policy, wrong := args.policy()
+	if len(wrong) > 0 {
+		return nil, wrong.ToAggregate()
+	}
+	policy.Accept = func() func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+		return p.Accept
+	}
+	policy.Orders = func() []preemption.Order { return p.Orders }
+	policy.HeldBack = newObserver(handle.ProfileName()).heldBack
+	return p, p.decider.Enforce(ctx, policy)
 }
 
 // Name returns the name under which the plugin was registered.
@@ -123,7 +143,8 @@ func (p *Plugin) EventsToRegister(ctx context.Context) ([]fwk.ClusterEventWithHi
 	return p.rest.EventsToRegister(ctx)
 }
 
-// PodGroupPostFilter makes room for a group of pods, as kube-scheduler does it.
+// PodGroupPostFilter makes room for a group of pods, as kube-scheduler does it, but
+// for the pods that the arguments protect.
 func (p *Plugin) PodGroupPostFilter(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	return p.rest.PodGroupPostFilter(ctx, state, group, schedule)
+	return p.decider.PreemptGroup(ctx, state, group, schedule, p.rest)
 }

@@ -14,16 +14,20 @@ import (
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	resourcev1 "k8s.io/api/resource/v1"
+	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/tools/events"
+	featuregatetesting "k8s.io/component-base/featuregate/testing"
 	"k8s.io/klog/v2"
 	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/features"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/latest"
 	schedulercache "k8s.io/kubernetes/pkg/scheduler/backend/cache"
@@ -48,6 +52,20 @@ type bench struct {
 	decisions []decide.Decision
 	nominated nominator
 	logger    klog.Logger
+	client    *fake.Clientset
+	activated activator
+}
+
+// activator receives the names of the pods that are sent back to the queue.
+type activator chan string
+
+func (a activator) Activate(_ klog.Logger, pods map[string]*v1.Pod) {
+	for _, p := range pods {
+		select {
+		case a <- p.Name:
+		default:
+		}
+	}
 }
 
 // nominator is the scheduler's, without the queue.
@@ -78,12 +96,34 @@ type setup struct {
 	features  feature.Features
 	devices   fwk.SharedDRAManager
 	without   string // a plugin that the profile does not have
+	custom    fwk.FilterPlugin
+	groups    []*schedulingv1beta1.PodGroup
 }
 
 func newBench(t testing.TB, s setup, preemptor *v1.Pod) *bench {
 	t.Helper()
 	metrics.Register()
 	b := &bench{t: t, factory: informers.NewSharedInformerFactory(fake.NewClientset(), 0), snapshot: schedulercache.NewSnapshot(s.pods, s.nodes), nominated: nominator{}, logger: klog.Background()}
+	b.client, b.activated = fake.NewSimpleClientset(), make(activator, 100)
+	ctx, stop := context.WithCancel(context.Background())
+	t.Cleanup(stop)
+	var groups schedulercache.Cache
+	if s.features.EnableGenericWorkload {
+		featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.GenericWorkload, true) // the snapshot asks
+		groups = schedulercache.New(ctx, nil, true, false)
+		for _, g := range s.groups {
+			groups.AddPodGroup(g)
+			b.fatal(b.factory.Scheduling().V1beta1().PodGroups().Informer().GetStore().Add(g))
+		}
+		for _, n := range s.nodes {
+			groups.AddNode(b.logger, n)
+		}
+		for _, p := range s.pods {
+			b.fatal(groups.AddPod(b.logger, p))
+		}
+		b.snapshot = schedulercache.NewEmptySnapshot()
+		b.fatal(groups.UpdateSnapshot(b.logger, b.snapshot))
+	}
 	registry := plugins.NewInTreeRegistry()
 	b.fatal(registry.Register(Name, func(ctx context.Context, _ runtime.Object, handle fwk.Handle) (fwk.Plugin, error) {
 		s.args.complete()
@@ -101,6 +141,10 @@ func newBench(t testing.TB, s setup, preemptor *v1.Pod) *bench {
 		return set
 	}
 	filters := []string{names.NodeUnschedulable, names.NodeName, names.TaintToleration, names.NodeAffinity, names.NodePorts, names.NodeResourcesFit, names.PodTopologySpread, names.InterPodAffinity}
+	if s.custom != nil {
+		b.fatal(registry.Register(s.custom.Name(), func(context.Context, runtime.Object, fwk.Handle) (fwk.Plugin, error) { return s.custom, nil }))
+		filters = append(filters, s.custom.Name())
+	}
 	profile := &config.KubeSchedulerProfile{
 		SchedulerName: "test",
 		Plugins: &config.Plugins{
@@ -117,10 +161,9 @@ func newBench(t testing.TB, s setup, preemptor *v1.Pod) *bench {
 		}
 		profile.PluginConfig = append(profile.PluginConfig, c)
 	}
-	ctx, stop := context.WithCancel(context.Background())
-	t.Cleanup(stop)
 	b.framework, err = frameworkruntime.NewFramework(ctx, registry, profile,
-		frameworkruntime.WithClientSet(fake.NewClientset()), frameworkruntime.WithInformerFactory(b.factory),
+		frameworkruntime.WithClientSet(b.client), frameworkruntime.WithInformerFactory(b.factory),
+		frameworkruntime.WithPodActivator(b.activated), frameworkruntime.WithPodGroupManager(groups),
 		frameworkruntime.WithSnapshotSharedLister(b.snapshot), frameworkruntime.WithMutableSnapshotLister(b.snapshot),
 		frameworkruntime.WithPodNominator(b.nominated), frameworkruntime.WithExtenders(s.extenders), frameworkruntime.WithSharedDRAManager(s.devices),
 		frameworkruntime.WithWaitingPods(frameworkruntime.NewWaitingPodsMap()), frameworkruntime.WithPodsInPreBind(frameworkruntime.NewPodsInPreBindMap()),

@@ -130,10 +130,17 @@ func TestModel(t *testing.T) {
 	config := func(profile string) string {
 		return " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{"+profile+"}]")
 	}
+	ours := func(args string) string {
+		return config("plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}, pluginConfig: [{name: Preemption, args: {" + args + "}}]")
+	}
 	beta := func(pdb string) string { return strings.Replace(pdb, "policy/v1", "policy/v1beta1", 1) }
 	runCases(t, []commandCase{
 		{"race", burst, "", "simulate", 0, `1 PDB broken:\n  default/web \(does not recover; a race\)`},
 		{"no race with a policy", burst, "", "simulate --budgets respected -o name", 0, "^pod/batch-1\npod/web-a\nW"},
+		{"the plugin's budgets", burst, "", "simulate -o name" + ours("budgets: Respected"), 0, "^pod/batch-1\npod/web-a\nW"},
+		{"priority over budgets", burst, "", "simulate" + ours("budgets: Respected, violateBudgetsFromPriority: 1"), 0, "1 PDB broken"},
+		{"neverEvict", fullNodes + urgent("p", ""), "", "explain p" + ours("neverEvict: {matchExpressions: [{key: x, operator: DoesNotExist}]}"), 1, "No preemption victims found"},
+		{"a bad argument", burst, "", "simulate" + ours("minRunTime: soon"), 2, `plugin Preemption: args.minRunTime: Invalid value: "soon"`},
 		{"second in the queue", burst, "", "can-evict web-b", 1, "for pod default/p-2"},
 		{"v1beta1", fullNodes + beta(pdbDoc("db", "minAvailable: 1", 0)) + urgent("p", ""), "", "explain p -o name", 0, "^pod/batch-1\n"},
 		{"static victim", nodeDoc("a1") + podDoc("etcd", "Node", "a1", 1, 4, "") + urgent("p", ""), "", "simulate", 1, "is a static pod, which keeps running"},

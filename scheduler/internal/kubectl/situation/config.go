@@ -9,6 +9,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/scheme"
@@ -17,6 +18,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"example.com/preemption"
+	"example.com/preemption/scheduler/decide"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 	"example.com/preemption/scheduler/plugin"
 )
@@ -24,7 +26,7 @@ import (
 // A Config is one profile of a KubeSchedulerConfiguration. The zero value is the default.
 type Config struct {
 	Profile *config.KubeSchedulerProfile
-	policy  policy
+	policy  decide.Policy
 	ignored []string
 }
 
@@ -50,7 +52,11 @@ func ReadConfig(file, schedulerName string) (Config, error) {
 	var have []string
 	for i, p := range all.Profiles {
 		if p.SchedulerName == cmp.Or(schedulerName, v1.DefaultSchedulerName) || schedulerName == "" && len(all.Profiles) == 1 {
-			return configOf(all, &all.Profiles[i])
+			c, err := configOf(all, &all.Profiles[i])
+			if err != nil {
+				return Config{}, fmt.Errorf("%s: %w", file, err)
+			}
+			return c, nil
 		}
 		have = append(have, p.SchedulerName)
 	}
@@ -82,7 +88,12 @@ func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedu
 			hard := func(c v1.TopologySpreadConstraint) bool { return c.WhenUnsatisfiable == v1.DoNotSchedule }
 			ignore(slices.ContainsFunc(args.DefaultConstraints, hard), "default constraints with DoNotSchedule")
 		}
-		ignore(pc.Name == plugin.Name, "the arguments of the plugin "+plugin.Name)
+		if pc.Name == plugin.Name {
+			var err error
+			if c.policy, err = plugin.PolicyOf(pc.Args); err != nil {
+				return Config{}, fmt.Errorf("profile %s: plugin %s: %w", profile.SchedulerName, plugin.Name, err)
+			}
+		}
 	}
 	return c, nil
 }
@@ -97,9 +108,9 @@ func (s *Situation) applyConfig() {
 	case ours && upstream:
 		s.Note("the profile enables both DefaultPreemption and %s: the answer is that of %[1]s alone", plugin.Name)
 	case upstream:
-		c.policy = policy{}
+		c.policy = decide.Policy{}
 	case !ours:
-		c.policy = policy{NeverEvict: &preemption.Selector{}}
+		c.policy = decide.Policy{NeverEvict: labels.Everything()}
 		s.Note("the profile has no preemption plugin, so nothing is evicted")
 	}
 	s.Evaluator.Victims, s.Evaluator.Budgets = c.policy.Victims, c.policy.Budgets
@@ -108,13 +119,13 @@ func (s *Situation) applyConfig() {
 // Configure applies the parts of the policy that depend on the preemptor and the time.
 func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod, now time.Time) {
 	policy := s.Config.policy
-	if policy.MinRunTime == 0 && policy.NeverEvict == nil {
-		return
+	// A flag may have replaced the configured budgets.
+	policy.Budgets = s.Evaluator.Budgets
+	if policy.ViolateBudgetsFromPriority != nil {
+		e.Budgets = policy.BudgetsFor(preemptor.Priority)
 	}
-	ranLongEnough := preemption.MinRunTime(now, policy.MinRunTime)
-	protected := func(p *preemption.Pod) bool { return policy.NeverEvict != nil && policy.NeverEvict.Matches(p.Labels) }
-	e.Eligible = func(p *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
-		return (policy.MinRunTime == 0 || ranLongEnough(p, v, n)) && !slices.ContainsFunc(v.Pods, protected)
+	if eligible := policy.Eligible(now); eligible != nil {
+		e.Eligible = eligible
 	}
 }
 
@@ -126,11 +137,4 @@ func (s *Situation) EvaluatorFor(p *preemption.Pod) *preemption.Evaluator {
 	e := s.Evaluator
 	s.Configure(&e, p, s.Now)
 	return &e
-}
-
-type policy struct {
-	Victims    preemption.VictimPolicy
-	Budgets    preemption.BudgetPolicy
-	MinRunTime time.Duration
-	NeverEvict *preemption.Selector
 }

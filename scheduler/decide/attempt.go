@@ -1,0 +1,206 @@
+package decide
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/klog/v2"
+	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/scheduler/framework"
+	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+)
+
+// An attempt is one call of Preempt.
+type attempt struct {
+	*Decider
+	ctx      context.Context
+	cycle    fwk.CycleState
+	pod      *v1.Pod
+	statuses fwk.NodeToStatusReader
+	guard    *guard // nil without a policy
+
+	decision Decision
+	charged  budgetLister // the budgets that the library charged, in its order
+	message  string       // why preemption does not help, if that is known without a search
+}
+
+func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
+	latest, err := a.evaluator.PodLister.Pods(a.pod.Namespace).Get(a.pod.Name)
+	if err != nil {
+		a.decision.Reason = "the pod is gone"
+		return nil, fwk.AsStatus(err)
+	}
+	a.pod, a.decision.Pod = latest, latest
+	if a.guard != nil && a.guard.budgets != nil {
+		if node := a.evictions.waitsOn(a.handle, a.pod, a.statuses); node != "" {
+			a.decision.Outcome = Ineligible
+			// Naming the node keeps the nomination even if the pod's status lacks it so far.
+			return framework.NewPostFilterResultWithNominatedNode(node), fwk.NewStatus(fwk.Unschedulable, preemption.ReasonTerminating)
+		}
+	}
+
+	a.decision.Reason = a.decide()
+	if a.decision.Outcome == Preempts {
+		if result, status, agreed := a.evict(); agreed {
+			return result, status
+		}
+	} else if a.message != "" {
+		// Without nodes to search, the evaluator still checks eligibility and records its metrics.
+		result, status := a.plain().Preempt(a.ctx, a.cycle, a.pod, narrowed{a.statuses, ""})
+		if result != nil {
+			status = fwk.NewStatus(status.Code(), a.message)
+		}
+		return result, status
+	}
+	result, status := a.search()
+	if outcome := a.decision.Outcome; status.IsSuccess() && (outcome == Unhelpful || outcome == Ineligible) {
+		a.decision.Agreement = Refused
+		klog.FromContext(a.ctx).Info("Preemption helps where the library found that it does not", "pod", klog.KObj(a.pod), "outcome", outcome, "node", result.NominatedNodeName)
+	}
+	return result, status
+}
+
+// plain returns kube-scheduler's evaluator for the pod as the library read it. It
+// knows nothing of the policy.
+func (a *attempt) plain() *upstream.Evaluator {
+	e := *a.evaluator
+	e.PodLister = oneReading{pod: a.pod}
+	return &e
+}
+
+// search leaves the decision to kube-scheduler.
+func (a *attempt) search() (*fwk.PostFilterResult, *fwk.Status) {
+	if a.guard == nil {
+		a.evictions.begin(a.pod, "", nil)
+		return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
+	}
+	a.guard = a.guard.again()
+	return a.guard.search(a.ctx, a.cycle, a.pod, a.statuses)
+}
+
+// evict has kube-scheduler check the library's decision and, if it agrees, carry it out.
+func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, agreed bool) {
+	decision := &a.decision
+	// The cross-check compares by kube-scheduler's criteria, which custom orders replace.
+	if a.options.CrossCheck && (a.guard == nil || len(a.guard.orders) == 0) {
+		if a.crossCheck(a.ctx, a.cycle, a.pod, a.statuses, a.charged, a.guard, decision); decision.Agreement == Worse {
+			return nil, nil, false
+		}
+	}
+	started := time.Now()
+	c := &check{Interface: a.evaluator.Interface, d: a.Decider, guard: a.guard, want: decision}
+	e := a.plain()
+	e.Interface, e.PdbLister = c, a.charged
+	result, status = e.Preempt(a.ctx, a.cycle, a.pod, narrowed{a.statuses, decision.Node})
+	decision.Checking = time.Since(started)
+	if !status.IsSuccess() && c.reservation != nil {
+		c.reservation.Cancel()
+	}
+	if !c.agreed {
+		decision.Agreement = c.agreement
+		klog.FromContext(a.ctx).Info("The dry run of the chosen node does not bear the library out", "pod", klog.KObj(a.pod), "node", decision.Node,
+			"agreement", c.agreement, "victims", len(decision.Victims), "violations", decision.Violations, "found", c.found)
+	}
+	return result, status, c.agreed
+}
+
+// decide brings the state in step and asks the library. It returns why the decision is
+// left to kube-scheduler, if it is.
+func (a *attempt) decide() (left string) {
+	if a.pod.Spec.NodeName != "" {
+		return "the pod is on a node and preempts for its resize"
+	}
+	for _, x := range a.handle.Extenders() {
+		if x.SupportsPreemption() && x.IsInterested(a.pod) {
+			return fmt.Sprintf("extender %s has a say", x.Name())
+		}
+	}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	started := time.Now()
+	if a.guard != nil {
+		a.state.objects.corrected = a.guard.budgets
+	}
+	if err := a.state.follow(a.pod.UID); err != nil {
+		klog.FromContext(a.ctx).Error(err, "The library cannot follow the scheduler's snapshot")
+		return "the state cannot be followed"
+	}
+	inStep := time.Now()
+	if err := a.ask(); err != nil {
+		klog.FromContext(a.ctx).V(2).Info("The library comes to no decision", "pod", klog.KObj(a.pod), "err", err)
+		return "the library failed"
+	}
+	a.decision.Following, a.decision.Deciding = inStep.Sub(started), time.Since(inStep)
+	a.charged = a.state.budgetLister()
+	return ""
+}
+
+// attempts bounds how often a decision is made anew because the nominations that it
+// rests on had changed.
+const attempts = 8
+
+// ask has the library decide.
+func (a *attempt) ask() error {
+	preemptor, err := a.state.convert(a.pod)
+	if err != nil {
+		return err
+	}
+	filters, rest := a.profile.filters(a.ctx, a.cycle, a.pod, a.statuses, a.state)
+	e := preemption.Evaluator{
+		Filters:  filters,
+		Statuses: rest.known(),
+		Sampling: a.options.Sampling,
+		Eligible: a.eligible(a.pod),
+		Compare:  a.compare(),
+	}
+	vetoes := a.guard.configure(&e)
+	for range attempts {
+		clear(vetoes)
+		r, err := e.Preempt(a.ctx, a.state.cluster, preemptor)
+		if err != nil {
+			return err
+		}
+		var outcome Outcome
+		var nodes []*preemption.Node // those on whose nominations the outcome rests
+		switch r.Outcome {
+		case preemption.OutcomePreempt:
+			outcome, nodes = Preempts, []*preemption.Node{r.Node}
+		case preemption.OutcomeUnhelpful:
+			outcome = Unhelpful
+			nodes = slices.DeleteFunc(slices.Clone(a.state.cluster.Nodes()), func(n *preemption.Node) bool { return !rest.mayHelp(n) })
+		case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
+			outcome = Ineligible
+		default:
+			return fmt.Errorf("outcome %s after the filters have refused the pod everywhere", r.Outcome)
+		}
+		if changed, err := a.state.refreshNominations(nodes); err != nil {
+			return err
+		} else if changed {
+			continue
+		}
+		d := &a.decision
+		d.Outcome, d.Nodes, d.FilterRuns = outcome, len(a.state.cluster.Nodes()), rest.runs
+		if outcome == Preempts {
+			d.Node, d.Violations = r.Node.Name, r.Violations
+			for _, v := range r.Victims {
+				for _, p := range v.Pods {
+					d.Victims = append(d.Victims, kube.PodOf(p))
+				}
+			}
+		}
+		if outcome == Unhelpful && !a.options.CrossCheck && rest.listed && inTree.HasAll(rest.plugins...) {
+			if a.message, err = a.diagnose(preemptor, a.profile.inOrder(rest), nodes, vetoes); err != nil {
+				klog.FromContext(a.ctx).V(2).Info("kube-scheduler searches too", "pod", klog.KObj(a.pod), "reason", err)
+			}
+		}
+		return nil
+	}
+	return fmt.Errorf("nominations changed %d times", attempts)
+}

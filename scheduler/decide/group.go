@@ -1,0 +1,185 @@
+package decide
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	fwk "k8s.io/kube-scheduler/framework"
+	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
+	"k8s.io/kubernetes/pkg/scheduler/metrics"
+	"k8s.io/kubernetes/pkg/scheduler/util"
+
+	"example.com/preemption"
+)
+
+// PreemptGroup is kube-scheduler's preemption for a pod group within the policy's budgets,
+// MinRunTime and NeverEvict. Without these it calls plain.
+func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
+	plain fwk.PodGroupPostFilterPlugin) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	if p := &d.policy; p.Budgets == preemption.BudgetsAsUpstream && p.MinRunTime == 0 && p.NeverEvict == nil {
+		return plain.PodGroupPostFilter(ctx, state, group, schedule)
+	}
+	priority := groupPriority(group)
+	g := d.newGuard(priority)
+	result, status := g.preemptGroup(ctx, group, priority, schedule)
+	if status.IsSuccess() {
+		g.held = hold{}
+	}
+	d.held.set(g.held, group.GetUnscheduledPods()...)
+	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
+	if message := status.Message(); message != "" {
+		status = fwk.NewStatus(status.Code(), "pod group preemption: "+message)
+	}
+	return result, status
+}
+
+func groupPriority(group fwk.PodGroupInfo) int32 {
+	if composite := group.GetCompositePodGroup(); composite != nil {
+		return util.CompositePodGroupPriority(composite)
+	}
+	return util.PodGroupPriority(group.GetPodGroup())
+}
+
+// preemptGroup tries kube-scheduler's own choice first. If the guard refuses that, it hides the
+// pods that rules protect, and then also those beyond the budgets.
+func (g *guard) preemptGroup(ctx context.Context, group fwk.PodGroupInfo, priority int32, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	result, status := g.tryGroup(ctx, group, schedule, nil)
+	refusal := refused(status.AsError())
+	if refusal == nil {
+		return result, status
+	}
+	victims, err := g.potentialVictims(ctx, priority)
+	if err != nil {
+		return nil, fwk.AsStatus(err)
+	}
+	protection := g.classify(victims)
+	hidden := sets.New[types.UID]()
+	for _, rules := range [][]Rule{{RuleNeverEvict, RuleMinRunTime}, {RuleBudgets}} {
+		before := len(hidden)
+		for i, pods := range victims {
+			if slices.Contains(rules, protection.rules[i]) {
+				for _, pod := range pods {
+					hidden.Insert(pod.UID)
+				}
+			}
+		}
+		if len(hidden) == before {
+			continue
+		}
+		result, status = g.tryGroup(ctx, group, schedule, hidden)
+		if r := refused(status.AsError()); r != nil {
+			refusal = r
+		} else if !status.IsRejected() {
+			return result, status
+		}
+	}
+	// Other victims than the refused ones may become available first.
+	g.note(protection.holds[RuleBudgets])
+	g.note(protection.holds[RuleMinRunTime])
+	return nil, fwk.NewStatus(fwk.Unschedulable, refusal.Error())
+}
+
+// tryGroup runs kube-scheduler's group evaluator with some pods hidden from its victims.
+func (g *guard) tryGroup(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc, hidden sets.Set[types.UID]) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	snapshot := g.d.handle.MutableSnapshotSharedLister()
+	if err := snapshot.StartMutations(); err != nil {
+		return nil, fwk.AsStatus(fmt.Errorf("starting mutations: %w", err))
+	}
+	executor, _ := g.executor()
+	result, status := upstream.NewPodGroupEvaluator(hidingHandle{g.d.handle, hidden}, executor, g.d.features).Preempt(ctx, group, schedule)
+	if err := snapshot.EndMutations(); err != nil {
+		return nil, fwk.AsStatus(fmt.Errorf("ending mutations: %w", err))
+	}
+	return result, status
+}
+
+// potentialVictims returns the pods of each victim below a priority, the least important first.
+func (g *guard) potentialVictims(ctx context.Context, priority int32) ([][]*v1.Pod, error) {
+	nodes, err := g.d.handle.MutableSnapshotSharedLister().NodeInfos().List()
+	if err != nil {
+		return nil, err
+	}
+	var victims []*upstream.DomainVictim
+	seen := sets.New[types.UID]()
+	for _, node := range nodes {
+		here, err := g.d.evaluator.GetVictimsOnNode(ctx, node)
+		if err != nil {
+			return nil, err
+		}
+		for _, v := range here {
+			if v.Priority() < priority && !seen.Has(v.Pods()[0].GetPod().UID) {
+				victims = append(victims, v)
+				for _, p := range v.Pods() {
+					seen.Insert(p.GetPod().UID)
+				}
+			}
+		}
+	}
+	return leastImportantFirst(victims, upstream.MoreImportantVictim), nil
+}
+
+// hidingHandle hides pods from the node list in which the group evaluator looks for victims,
+// since that has no hook for eligibility. Plugins get the whole nodes back.
+type hidingHandle struct {
+	fwk.Handle
+	hidden sets.Set[types.UID]
+}
+
+func (h hidingHandle) MutableSnapshotSharedLister() fwk.MutableSnapshotSharedLister {
+	return hidingSnapshot{h.Handle.MutableSnapshotSharedLister(), h.hidden}
+}
+
+func (h hidingHandle) RunFilterPluginsWithNominatedPods(ctx context.Context, state fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo) *fwk.Status {
+	return h.Handle.RunFilterPluginsWithNominatedPods(ctx, state, pod, whole(node))
+}
+
+func (h hidingHandle) RunPreFilterExtensionAddPod(ctx context.Context, state fwk.CycleState, pod *v1.Pod, added fwk.PodInfo, node fwk.NodeInfo) *fwk.Status {
+	return h.Handle.RunPreFilterExtensionAddPod(ctx, state, pod, added, whole(node))
+}
+
+func (h hidingHandle) RunPreFilterExtensionRemovePod(ctx context.Context, state fwk.CycleState, pod *v1.Pod, removed fwk.PodInfo, node fwk.NodeInfo) *fwk.Status {
+	return h.Handle.RunPreFilterExtensionRemovePod(ctx, state, pod, removed, whole(node))
+}
+
+type hidingSnapshot struct {
+	fwk.MutableSnapshotSharedLister
+	hidden sets.Set[types.UID]
+}
+
+func (s hidingSnapshot) NodeInfos() fwk.NodeInfoLister {
+	return hidingLister{s.MutableSnapshotSharedLister.NodeInfos(), s.hidden}
+}
+
+type hidingLister struct {
+	fwk.NodeInfoLister
+	hidden sets.Set[types.UID]
+}
+
+func (l hidingLister) List() ([]fwk.NodeInfo, error) {
+	nodes, err := l.NodeInfoLister.List()
+	nodes = slices.Clone(nodes)
+	for i, node := range nodes {
+		nodes[i] = hidingNode{node, l.hidden}
+	}
+	return nodes, err
+}
+
+type hidingNode struct {
+	fwk.NodeInfo
+	hidden sets.Set[types.UID]
+}
+
+func (n hidingNode) GetPods() []fwk.PodInfo {
+	return slices.DeleteFunc(slices.Clone(n.NodeInfo.GetPods()), func(p fwk.PodInfo) bool { return n.hidden.Has(p.GetPod().UID) })
+}
+
+func whole(node fwk.NodeInfo) fwk.NodeInfo {
+	if n, ok := node.(hidingNode); ok {
+		return n.NodeInfo
+	}
+	return node
+}

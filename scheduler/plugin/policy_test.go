@@ -1,0 +1,525 @@
+package plugin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	schedulingv1alpha3 "k8s.io/api/scheduling/v1alpha3"
+	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/client-go/tools/cache"
+	extenderv1 "k8s.io/kube-scheduler/extender/v1"
+	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/scheduler/framework"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
+	"example.com/preemption/scheduler/decide"
+)
+
+// policyBench is a bench whose evictions reach a fake API server. Its snapshot and informers
+// stand still, as if they lagged for ever.
+type policyBench struct {
+	*bench
+	pods, pdbs cache.Store
+}
+
+func newPolicyBench(t *testing.T, s setup) *policyBench {
+	b := &policyBench{bench: newBench(t, s, urgent("unused"))}
+	b.pods, b.pdbs = b.factory.Core().V1().Pods().Informer().GetStore(), b.factory.Policy().V1().PodDisruptionBudgets().Informer().GetStore()
+	for _, p := range s.pods {
+		b.fatal(b.pods.Add(p))
+		b.fatal(b.client.Tracker().Add(p))
+	}
+	return b
+}
+
+// deleted returns the pods whose deletion was requested since the last call.
+func (b *policyBench) deleted() (names []string) {
+	for _, action := range b.client.Actions() {
+		if d, ok := action.(clienttesting.DeleteAction); ok && action.GetVerb() == "delete" {
+			names = append(names, d.GetName())
+		}
+	}
+	b.client.ClearActions()
+	slices.Sort(names)
+	return names
+}
+
+// schedule runs PostFilter and nominates the pod as the scheduler would.
+func (b *policyBench) schedule(p *v1.Pod) (string, *fwk.Status) {
+	b.t.Helper()
+	b.fatal(b.pods.Add(p))
+	node, status, _ := b.postFilter(p)
+	if node != "" {
+		b.nominated[node] = append(b.nominated[node], p)
+	}
+	return node, status
+}
+
+func (b *policyBench) wantEvicts(p *v1.Pod, node string, victims ...string) {
+	b.t.Helper()
+	got, status := b.schedule(p)
+	if deleted := b.deleted(); got != node || !slices.Equal(deleted, victims) {
+		b.t.Fatalf("%s: node %q, deleted %v (%v), want %s, %v", p.Name, got, deleted, status, node, victims)
+	}
+}
+
+func (b *policyBench) wantHeld(p *v1.Pod, rule decide.Rule, reason string) {
+	b.t.Helper()
+	_, status := b.schedule(p)
+	if deleted := b.deleted(); status.Code() != fwk.Unschedulable || len(deleted) > 0 || !strings.Contains(status.Message(), reason) ||
+		!slices.Equal(b.last().HeldBy, []decide.Rule{rule}) {
+		b.t.Fatalf("%s: %v, deleted %v, held by %v, want %s and %q", p.Name, status, deleted, b.last().HeldBy, rule, reason)
+	}
+}
+
+func (b *policyBench) wantActivated(name string) {
+	b.t.Helper()
+	select {
+	case got := <-b.activated:
+		if got != name {
+			b.t.Fatalf("%s is activated, want %s", got, name)
+		}
+	case <-time.After(wait.ForeverTestTimeout):
+		b.t.Fatalf("%s is not activated", name)
+	}
+}
+
+func urgent(name string) *v1.Pod { return pod(name, "", 100, 2000, 0) }
+
+func ready(p *v1.Pod, app string) *v1.Pod {
+	p.Labels = map[string]string{"app": app}
+	p.Status.Conditions = []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}
+	return p
+}
+
+func selecting(app string) *metav1.LabelSelector {
+	return &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}
+}
+
+func pdb(app string, healthy, allowed int32) *policyv1.PodDisruptionBudget {
+	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: app},
+		Spec:   policyv1.PodDisruptionBudgetSpec{Selector: selecting(app)},
+		Status: policyv1.PodDisruptionBudgetStatus{ExpectedPods: healthy, CurrentHealthy: healthy, DesiredHealthy: healthy - allowed, DisruptionsAllowed: allowed}}
+}
+
+// guarded has web-1 and web-2, under an exhausted PDB, on n1 and n2, and a more important pod on n3.
+func guarded() setup {
+	return setup{
+		args:    Args{Budgets: BudgetsRespected},
+		nodes:   []*v1.Node{node("n1", 2000), node("n2", 2000), node("n3", 2000)},
+		pods:    []*v1.Pod{ready(pod("web-1", "n1", 10, 2000, 2), "web"), ready(pod("web-2", "n2", 10, 2000, 1), "web"), pod("batch", "n3", 20, 2000, 3)},
+		budgets: []*policyv1.PodDisruptionBudget{pdb("web", 2, 0)},
+	}
+}
+
+const byWeb = "Victims are protected by disruption budget default/web"
+
+// namingExtender answers as it is told.
+type namingExtender struct {
+	extender
+	answer func(offered map[string]*extenderv1.Victims) map[string]*extenderv1.Victims
+}
+
+func (*namingExtender) IsInterested(*v1.Pod) bool { return true }
+func (e *namingExtender) ProcessPreemption(_ *v1.Pod, offered map[string]*extenderv1.Victims, _ fwk.NodeInfoLister) (map[string]*extenderv1.Victims, error) {
+	return e.answer(offered), nil
+}
+
+// customFilter passes every node.
+type customFilter struct{}
+
+func (customFilter) Name() string { return "Custom" }
+func (customFilter) Filter(context.Context, fwk.CycleState, *v1.Pod, fwk.NodeInfo) *fwk.Status {
+	return nil
+}
+
+// paths are the ways to a decision about a single pod.
+var paths = map[string]func(*setup){
+	"library":       func(*setup) {},
+	"best":          func(s *setup) { s.args.Victims = VictimsBest },
+	"cross-check":   func(s *setup) { s.args.CrossCheck = CrossCheckFull },
+	"custom filter": func(s *setup) { s.custom = customFilter{} },
+	"extender": func(s *setup) {
+		s.extenders = []fwk.Extender{&namingExtender{answer: func(offered map[string]*extenderv1.Victims) map[string]*extenderv1.Victims { return offered }}}
+	},
+	"internal error": func(s *setup) { s.pods = append(s.pods, pod("invalid", "n3", 500, -1, 3)) },
+}
+
+func eachPath(t *testing.T, test func(*testing.T, setup)) {
+	for name, change := range paths {
+		t.Run(name, func(t *testing.T) {
+			s := guarded()
+			change(&s)
+			test(t, s)
+		})
+	}
+}
+
+func TestEvictionsCountAtOnce(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.budgets[0] = pdb("web", 2, 1)
+		b := newPolicyBench(t, s)
+		b.wantEvicts(urgent("a"), "n1", "web-1")
+		b.wantEvicts(pod("b", "", 100, 1999, 0), "n3", "batch")
+		b.wantHeld(urgent("c"), decide.RuleBudgets, "1 "+byWeb)
+	})
+}
+
+func TestBudgetsAsPreference(t *testing.T) {
+	for name, args := range map[string]Args{
+		"exact":             {Budgets: BudgetsExact},
+		"critical priority": {Budgets: BudgetsRespected, ViolateBudgetsFromPriority: new(int32(100))},
+	} {
+		t.Run(name, func(t *testing.T) {
+			eachPath(t, func(t *testing.T, s setup) {
+				s.args.Budgets, s.args.ViolateBudgetsFromPriority = args.Budgets, args.ViolateBudgetsFromPriority
+				s.budgets[0] = pdb("web", 2, 1)
+				b := newPolicyBench(t, s)
+				b.wantEvicts(urgent("a"), "n1", "web-1")
+				b.wantEvicts(urgent("b"), "n3", "batch")
+				b.wantEvicts(urgent("c"), "n2", "web-2")
+			})
+		})
+	}
+	s := guarded()
+	s.args.ViolateBudgetsFromPriority, s.pods[2] = new(int32(101)), pod("batch", "n3", 500, 2000, 3)
+	newPolicyBench(t, s).wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+}
+
+func TestRules(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.args.Budgets, s.args.NeverEvict, s.budgets = "", selecting("web"), nil
+		b := newPolicyBench(t, s)
+		b.wantEvicts(urgent("a"), "n3", "batch")
+		b.wantHeld(urgent("b"), decide.RuleNeverEvict, "2 Victims are protected by neverEvict app=web")
+
+		s.args.NeverEvict, s.args.MinRunTime = nil, "1h"
+		s.pods[0].Status.StartTime.Time, s.pods[1].Status.StartTime.Time = time.Now(), time.Now()
+		b = newPolicyBench(t, s)
+		b.wantEvicts(urgent("a"), "n3", "batch")
+		b.wantHeld(urgent("b"), decide.RuleMinRunTime, "2 Victims are protected by minRunTime 1h0m0s")
+	})
+}
+
+// The event names the rule that is in the way, not every rule that protects a pod on the node.
+func TestOnlyTheDecidingRuleIsNamed(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.args.NeverEvict, s.pods[2] = selecting("agent"), pod("batch", "n3", 500, 2000, 3)
+		s.pods = append(s.pods, ready(pod("agent", "n1", 0, 0, 4), "agent"))
+		newPolicyBench(t, s).wantHeld(urgent("a"), decide.RuleBudgets, "2 "+byWeb)
+	})
+}
+
+// The disruption controller counts these, although kube-scheduler 1.37 does not.
+func TestEmptySelectorAndPodWithoutLabels(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.budgets[0].Spec.Selector, s.pods[0].Labels, s.pods[2] = &metav1.LabelSelector{}, nil, pod("batch", "n3", 500, 2000, 3)
+		b := newPolicyBench(t, s)
+		b.wantHeld(urgent("a"), decide.RuleBudgets, "2 "+byWeb)
+		if d := b.last(); d.Agreement != decide.Agreed || d.Outcome == decide.Preempts {
+			t.Errorf("%s, %s: the library overlooked the PDB", d.Outcome, d.Agreement)
+		}
+	})
+}
+
+func TestBestVictimsAreTheOnesEvicted(t *testing.T) {
+	s := setup{nodes: []*v1.Node{node("n1", 4000)},
+		pods: []*v1.Pod{pod("large", "n1", 10, 2000, 1), pod("small-1", "n1", 10, 1000, 2), pod("small-2", "n1", 10, 1000, 3)}}
+	newPolicyBench(t, s).wantEvicts(urgent("a"), "n1", "small-1", "small-2")
+	s.args.Victims = VictimsBest
+	newPolicyBench(t, s).wantEvicts(urgent("a"), "n1", "large")
+}
+
+// fickleFilter rejects n3 once it is asked with the scheduler's own cycle state, in which nothing
+// is skipped that the library computes itself.
+type fickleFilter struct{ customFilter }
+
+func (fickleFilter) Filter(_ context.Context, state fwk.CycleState, _ *v1.Pod, node fwk.NodeInfo) *fwk.Status {
+	if node.Node().Name == "n3" && !state.GetSkipFilterPlugins().Has("NodeResourcesFit") {
+		return fwk.NewStatus(fwk.Unschedulable, "not here")
+	}
+	return nil
+}
+
+func TestFiltersConfirmTheVictims(t *testing.T) {
+	s := guarded()
+	s.custom = fickleFilter{}
+	b := newPolicyBench(t, s)
+	b.wantHeld(urgent("a"), decide.RuleBudgets, "1 not here, 2 "+byWeb)
+	if d := b.last(); d.Node != "n3" || d.Agreement != decide.Refused {
+		t.Errorf("decided %q, %s, want n3, refused", d.Node, d.Agreement)
+	}
+}
+
+func TestExtenderNamesProtectedPod(t *testing.T) {
+	s := guarded()
+	s.extenders = []fwk.Extender{&namingExtender{answer: func(offered map[string]*extenderv1.Victims) map[string]*extenderv1.Victims {
+		offered["n1"] = &extenderv1.Victims{Pods: s.pods[:1]}
+		return offered
+	}}}
+	newPolicyBench(t, s).wantEvicts(urgent("a"), "n3", "batch")
+
+	s.extenders = []fwk.Extender{&namingExtender{answer: func(map[string]*extenderv1.Victims) map[string]*extenderv1.Victims {
+		return map[string]*extenderv1.Victims{"n1": {Pods: s.pods[:1]}}
+	}}}
+	newPolicyBench(t, s).wantHeld(urgent("a"), decide.RuleBudgets, "no candidate node for preemption: "+byWeb)
+}
+
+func TestResizeKeepsThePolicy(t *testing.T) {
+	s := guarded()
+	s.nodes, s.pods = s.nodes[:2], s.pods[:2]
+	growing := pod("growing", "n1", 100, 2000, 0)
+	b := newPolicyBench(t, s)
+	b.wantHeld(growing, decide.RuleBudgets, byWeb)
+	if d := b.last(); !strings.Contains(d.Reason, "resize") {
+		t.Errorf("left because %q, want the resize", d.Reason)
+	}
+	b.fatal(b.pdbs.Update(pdb("web", 2, 1)))
+	b.wantEvicts(growing, "n1", "web-1")
+}
+
+func TestAcceptAndOrders(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.args.Budgets, s.budgets = "", nil
+		b := newPolicyBench(t, s)
+		b.plugin.Accept = func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) preemption.Status {
+			if victims[0].Pods[0].Labels["app"] == "web" {
+				return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"web stays"}}
+			}
+			return preemption.Status{}
+		}
+		b.wantEvicts(urgent("a"), "n3", "batch")
+		b.wantHeld(urgent("b"), decide.RuleAccept, "2 web stays")
+
+		b = newPolicyBench(t, s)
+		b.plugin.Orders = []preemption.Order{{Name: "n2 first", Compare: func(x, y *preemption.Candidate) int {
+			return strings.Index(y.Node.Name, "2") - strings.Index(x.Node.Name, "2")
+		}}}
+		b.wantEvicts(urgent("a"), "n2", "web-2")
+	})
+}
+
+func TestWaitingPreemptorEvictsNoMore(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.budgets[0] = pdb("web", 2, 2)
+		b := newPolicyBench(t, s)
+		a := urgent("a")
+		b.wantEvicts(a, "n1", "web-1")
+		// Neither the nomination nor the deletion has reached an informer.
+		if _, status := b.schedule(a); status.Message() != "preemption: "+preemption.ReasonTerminating || len(b.deleted()) > 0 {
+			t.Errorf("%v, want it to wait", status)
+		}
+		// A more important pod takes the node.
+		b.nominated["n1"] = []*v1.Pod{pod("rival", "", 200, 2000, 0)}
+		b.nominated["n1"][0].Status.NominatedNodeName = "n1"
+		b.wantEvicts(a, "n2", "web-2")
+	})
+}
+
+// A new process has only the pods to go by. The victim is young and its PDB exhausted by now.
+func TestWaitingAfterRestart(t *testing.T) {
+	s := guarded()
+	s.args.MinRunTime, s.pods[0].Status.StartTime.Time = "1h", time.Now()
+	s.pods[0].DeletionTimestamp = new(metav1.Now())
+	s.pods[0].Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
+	b, a := newPolicyBench(t, s), urgent("a")
+	a.Status.NominatedNodeName = "n1"
+	if _, status := b.schedule(a); status.Message() != "preemption: "+preemption.ReasonTerminating || len(b.deleted()) > 0 {
+		t.Errorf("%v, want it to wait", status)
+	}
+}
+
+func TestFailedEvictionNoLongerCounts(t *testing.T) {
+	for _, async := range []bool{false, true} {
+		eachPath(t, func(t *testing.T, s setup) {
+			s.budgets[0], s.features.EnableAsyncPreemption = pdb("web", 2, 1), async
+			b := newPolicyBench(t, s)
+			var failed atomic.Bool
+			b.client.PrependReactor("delete", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
+				return !failed.Swap(true), nil, errors.New("injected")
+			})
+			if node, _ := b.schedule(urgent("a")); node != "" {
+				b.wantActivated("a")
+			}
+			b.nominated["n1"] = []*v1.Pod{pod("rival", "", 200, 2000, 0)}
+			if node, status := b.schedule(urgent("b")); node != "n2" {
+				t.Errorf("async %t: node %q, %v, want n2", async, node, status)
+			}
+		})
+	}
+}
+
+func TestHeldBackPodIsRetried(t *testing.T) {
+	for name, change := range map[string]func(*policyBench) error{
+		"PDB recovers":   func(b *policyBench) error { return b.pdbs.Update(pdb("web", 2, 1)) },
+		"PDB is deleted": func(b *policyBench) error { return b.pdbs.Delete(pdb("web", 2, 0)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := guarded()
+			s.nodes, s.pods = s.nodes[:2], s.pods[:2]
+			b := newPolicyBench(t, s)
+			b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+			select {
+			case <-b.activated:
+				t.Fatal("activated although nothing has changed")
+			case <-time.After(600 * time.Millisecond):
+			}
+			b.fatal(change(b))
+			b.wantActivated("a")
+			b.wantEvicts(urgent("a"), "n1", "web-1")
+		})
+	}
+	t.Run("run time is over", func(t *testing.T) {
+		s := guarded()
+		s.args, s.nodes, s.pods, s.budgets = Args{MinRunTime: "3s"}, s.nodes[:1], s.pods[:1], nil
+		b := newPolicyBench(t, s)
+		s.pods[0].Status.StartTime.Time = time.Now()
+		b.wantHeld(urgent("a"), decide.RuleMinRunTime, "minRunTime 3s")
+		b.wantActivated("a")
+		b.wantEvicts(urgent("a"), "n1", "web-1")
+	})
+}
+
+// gang is a pod group of one pending member.
+type gang struct {
+	fwk.PodGroupInfo // nil
+	member           *v1.Pod
+	node             string
+	state            fwk.CycleState
+}
+
+func podGroup(name string, priority int32) *schedulingv1beta1.PodGroup {
+	return &schedulingv1beta1.PodGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: "group"},
+		Spec: schedulingv1beta1.PodGroupSpec{Priority: &priority, DisruptionMode: &schedulingv1beta1.DisruptionMode{All: &schedulingv1beta1.AllDisruptionMode{}}}}
+}
+
+func (g *gang) GetUnscheduledPods() []*v1.Pod                               { return []*v1.Pod{g.member} }
+func (g *gang) GetPodGroup() *schedulingv1beta1.PodGroup                    { return podGroup("gang", 100) }
+func (g *gang) GetCompositePodGroup() *schedulingv1alpha3.CompositePodGroup { return nil }
+func (g *gang) GetPod() *v1.Pod                                             { return g.member }
+func (g *gang) GetNodeName() string                                         { return g.node }
+func (g *gang) GetCycleState() fwk.CycleState                               { return g.state }
+func (g *gang) GetPodInfo() fwk.PodInfo                                     { return &framework.PodInfo{Pod: g.member} }
+
+// scheduleGang runs PodGroupPostFilter, with the member placed on the first feasible node.
+func (b *policyBench) scheduleGang(member *v1.Pod) *fwk.Status {
+	b.fatal(b.pods.Add(member))
+	g := &gang{member: member}
+	_, status := b.plugin.PodGroupPostFilter(b.t.Context(), framework.NewCycleState(), g, func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
+		g.state = framework.NewCycleState()
+		b.framework.RunPreFilterPlugins(ctx, g.state, member)
+		for _, g.node = range []string{"n1", "n2", "n3"} {
+			if node, err := b.snapshot.Get(g.node); err == nil && b.framework.RunFilterPluginsWithNominatedPods(ctx, g.state, member, node).IsSuccess() {
+				return &fwk.PodGroupAssignments{ProposedAssignments: []fwk.ProposedAssignment{g}}, nil
+			}
+		}
+		return nil, fwk.NewStatus(fwk.Unschedulable, "no node")
+	})
+	if status.IsSuccess() {
+		b.nominated[g.node] = append(b.nominated[g.node], member)
+	}
+	return status
+}
+
+func TestPreemptingGroupKeepsThePolicy(t *testing.T) {
+	for _, c := range []struct {
+		args    Args
+		allowed int32
+		evicted []string // by one group after another
+		reason  string   // for the next
+	}{
+		{Args{}, 0, []string{"web-1", "web-2", "batch"}, "no node"},
+		{Args{Budgets: BudgetsRespected}, 0, []string{"batch"}, byWeb},
+		{Args{Budgets: BudgetsRespected}, 1, []string{"web-1", "batch"}, byWeb},
+		{Args{NeverEvict: selecting("web")}, 2, []string{"batch"}, "neverEvict app=web"},
+	} {
+		s := guarded()
+		s.args, s.budgets[0], s.features.EnableGenericWorkload = c.args, pdb("web", 2, c.allowed), true
+		b := newPolicyBench(t, s)
+		for i, want := range c.evicted {
+			if status, deleted := b.scheduleGang(urgent(fmt.Sprint("member-", i))), b.deleted(); !status.IsSuccess() || !slices.Equal(deleted, []string{want}) {
+				t.Fatalf("%+v, group %d: %v, deleted %v, want %s", c, i, status, deleted, want)
+			}
+		}
+		if status, deleted := b.scheduleGang(urgent("last")), b.deleted(); status.Code() != fwk.Unschedulable || len(deleted) > 0 || !strings.Contains(status.Message(), c.reason) {
+			t.Fatalf("%+v: %v, deleted %v", c, status, deleted)
+		}
+		if c.reason == byWeb {
+			b.fatal(b.pdbs.Delete(s.budgets[0]))
+			b.wantActivated("last")
+		}
+	}
+}
+
+// One protected member protects a group that can only be evicted whole.
+func TestVictimGroupKeepsThePolicy(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.features.EnableGenericWorkload, s.groups = true, []*schedulingv1beta1.PodGroup{podGroup("web", 10)}
+		for _, p := range s.pods[:2] {
+			p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: new("web")}
+		}
+		s.budgets[0], s.pods[2] = pdb("web", 2, 1), pod("batch", "n3", 500, 2000, 3)
+		b := newPolicyBench(t, s)
+		b.wantHeld(urgent("a"), decide.RuleBudgets, "2 "+byWeb)
+		b.fatal(b.pdbs.Update(pdb("web", 2, 2)))
+		if _, status := b.schedule(urgent("a")); !slices.Equal(b.deleted(), []string{"web-1", "web-2"}) {
+			t.Errorf("%v, want the whole group evicted", status)
+		}
+	})
+}
+
+// On random clusters no path breaks a PDB or a rule, however many preemptors come.
+func TestRandomPolicies(t *testing.T) {
+	evictions, held := 0, 0
+	for seed := range uint64(size.Of(200, 1000)) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		s, first := random(r)
+		s.args, s.budgets = Args{Budgets: BudgetsRespected, NeverEvict: selecting("a3")}, nil
+		left := map[string]int32{"a0": r.Int32N(3), "a1": r.Int32N(3), "a2": 1000, "a3": 0}
+		apps, healthy := map[string]string{}, map[string]int32{}
+		for _, p := range s.pods {
+			apps[p.Name] = ready(p, p.Labels["app"]).Labels["app"]
+			healthy[apps[p.Name]]++
+		}
+		for _, app := range []string{"a0", "a1"} {
+			s.budgets = append(s.budgets, pdb(app, healthy[app], min(left[app], healthy[app])))
+		}
+		paths[[]string{"library", "best", "cross-check", "extender"}[seed%4]](&s)
+		b := newPolicyBench(t, s)
+		gone := map[string]bool{}
+		for i := range 5 {
+			p := first.DeepCopy()
+			p.Name, p.UID = fmt.Sprint("preemptor-", i), types.UID(fmt.Sprint("preemptor-", i))
+			if _, status := b.schedule(p); status != nil && len(b.last().HeldBy) > 0 {
+				held++
+			}
+			for _, name := range b.deleted() {
+				if !gone[name] {
+					gone[name] = true
+					evictions++
+					if left[apps[name]]--; left[apps[name]] < 0 {
+						t.Errorf("cluster %d: %s of %s is evicted", seed, name, apps[name])
+					}
+				}
+			}
+		}
+	}
+	if evictions < 100 || held < 50 {
+		t.Errorf("too few of a kind: %d evictions, %d held back", evictions, held)
+	}
+}

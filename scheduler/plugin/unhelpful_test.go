@@ -1,0 +1,116 @@
+package plugin
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/scheduler/framework"
+
+	"example.com/preemption/internal/testkit/size"
+	"example.com/preemption/scheduler/decide"
+)
+
+// countDryRuns counts the potential victims that kube-scheduler's dry runs look at.
+func (b *bench) countDryRuns() *atomic.Int32 {
+	var n atomic.Int32
+	b.plugin.rest.IsEligiblePod = func(fwk.NodeInfo, victim, *v1.Pod) bool { n.Add(1); return true }
+	return &n
+}
+
+// Where preemption does not help, the result and the status are DefaultPreemption's to the letter.
+func TestUnhelpfulAsUpstream(t *testing.T) {
+	reasons := map[string]int{}
+	for seed := range uint64(size.Of(400, 4000)) {
+		r := rand.New(rand.NewPCG(seed, 3))
+		s, preemptor := random(r)
+		*preemptor.Spec.Priority = int32(r.IntN(4) * 75)
+		for _, n := range s.nodes {
+			n.Status.Allocatable[v1.ResourcePods] = *resource.NewQuantity(3+r.Int64N(8), resource.DecimalSI)
+		}
+		if r.IntN(5) == 0 {
+			preemptor.Spec.Affinity = &v1.Affinity{PodAffinity: &v1.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []v1.PodAffinityTerm{{
+				LabelSelector: selecting(fmt.Sprint("a", r.IntN(4))), TopologyKey: v1.LabelHostname}}}}
+		}
+		for _, p := range s.pods {
+			if r.IntN(10) == 0 {
+				p.DeletionTimestamp = &metav1.Time{}
+			}
+		}
+		b := newBench(t, s, preemptor)
+		for i := range r.IntN(3) {
+			n, x := s.nodes[r.IntN(len(s.nodes))].Name, pod(fmt.Sprint("nominated-", i), "", int32(r.IntN(4)*75), 1000, 0)
+			x.Labels, x.Spec.Affinity = preemptor.Labels, s.pods[r.IntN(len(s.pods))].Spec.Affinity
+			b.nominated[n] = append(b.nominated[n], x)
+		}
+
+		state, statuses, feasible := framework.NewCycleState(), framework.NewDefaultNodeToStatus(), false
+		b.framework.RunPreFilterPlugins(t.Context(), state, preemptor)
+		nodes, _ := b.snapshot.List()
+		for _, n := range nodes {
+			status := b.framework.RunFilterPluginsWithNominatedPods(t.Context(), state, preemptor, n)
+			feasible = feasible || status.IsSuccess()
+			statuses.Set(n.Node().Name, status)
+		}
+		if feasible {
+			continue
+		}
+		wantResult, want := b.plugin.rest.PostFilter(t.Context(), state, preemptor, statuses)
+		gotResult, got := b.plugin.PostFilter(t.Context(), state, preemptor, statuses)
+		if want.IsSuccess() && got.IsSuccess() {
+			continue
+		}
+		if d := cmp.Diff(wantResult, gotResult); d != "" || got.Code() != want.Code() || got.Message() != want.Message() {
+			t.Errorf("cluster %d:\n got %v\nwant %v\n%s", seed, got, want, d)
+		}
+		for _, reason := range []string{"Insufficient cpu", "Too many pods", "No preemption victims", "not helpful", "free ports",
+			"pod anti-affinity", "existing pods anti-affinity", "pod affinity", "topology spread"} {
+			reasons[reason] += strings.Count(want.Message(), reason)
+		}
+	}
+	for reason, n := range reasons {
+		if n == 0 {
+			t.Errorf("no cluster had the reason %q", reason)
+		}
+	}
+}
+
+func TestSecondSearch(t *testing.T) {
+	const nodes = 20
+	for name, want := range map[string]int32{"library": 1, "cross-check": nodes, "custom filter": nodes} {
+		var s setup
+		for i := range nodes {
+			n := fmt.Sprint("n", i)
+			s.nodes, s.pods = append(s.nodes, node(n, 2000)), append(s.pods, pod("low-"+n, n, 10, 1000, 1), pod("high-"+n, n, 500, 1000, 1))
+		}
+		paths[name](&s)
+		b := newBench(t, s, urgent("a"))
+		dryRuns := b.countDryRuns()
+		_, status, _ := b.postFilter(urgent("a"))
+		if status.Message() != "preemption: 0/20 nodes are available: 20 Insufficient cpu." || b.last().Outcome != decide.Unhelpful || dryRuns.Load() != want {
+			t.Errorf("%s: %v, %s, %d dry runs by kube-scheduler, want %d", name, status, b.last().Outcome, dryRuns.Load(), want)
+		}
+	}
+}
+
+// A nomination that has ended without an event must not keep a node from being a candidate.
+func TestEndedNomination(t *testing.T) {
+	s := best()
+	s.nodes, s.pods = s.nodes[:1], s.pods[:1]
+	b := newBench(t, s, urgent("a"))
+	b.nominated["n1"] = []*v1.Pod{pod("rival", "", 200, 2000, 0)}
+	if node, _, _ := b.postFilter(urgent("a")); node != "" {
+		t.Fatalf("node %s is reserved for a rival", node)
+	}
+	delete(b.nominated, "n1")
+	if node, status, _ := b.postFilter(urgent("a")); node != "n1" || b.last().Outcome != decide.Preempts {
+		t.Errorf("node %q, %s, %v, want n1", node, b.last().Outcome, status)
+	}
+}
