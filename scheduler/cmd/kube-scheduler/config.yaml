@@ -1,6 +1,6 @@
 # A second scheduler beside the default one. Pods that name it,
-# spec.schedulerName: preemption-scheduler, are scheduled as ever; only the node
-# that is cleared for them when they fit nowhere is chosen by the plugin.
+# spec.schedulerName: preemption-scheduler, are scheduled as ever; only their
+# victims are chosen by the plugin. docs/scheduler-plugin.md has the arguments.
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 leaderElection:
@@ -18,6 +18,11 @@ profiles:
   pluginConfig:
   - name: Preemption
     args:
+      budgets: AsUpstream # or Exact, or Respected: no PDB is violated
+      victims: Reprieve   # or Best: the best of all sets of victims
+      # violateBudgetsFromPriority: 2000000000 # system-cluster-critical
+      # minRunTime: 10m
+      # neverEvict: {matchLabels: {example.com/never-evict: "true"}}
       nodes: All       # or Sample: as many as kube-scheduler looks at
       crossCheck: None # or Full: its whole search runs beside every decision
       minCandidateNodesPercentage: 10

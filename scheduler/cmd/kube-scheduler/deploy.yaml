@@ -1,5 +1,5 @@
-# A second scheduler beside the default one. It expects the configuration in a
-# ConfigMap, and the binary in an image that you build and name below.
+# A second scheduler beside the default one. kustomization.yaml adds the
+# configuration as a ConfigMap, and names the image that you build.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -90,8 +90,15 @@ spec:
       priorityClassName: system-cluster-critical
       containers:
       - name: kube-scheduler
-        image: registry.example.com/preemption-scheduler:1.37.2 # yours
+        image: registry.example.com/preemption-scheduler:1.37.3
         command: [/kube-scheduler, --config=/etc/preemption-scheduler/config.yaml]
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 65532
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+          seccompProfile: {type: RuntimeDefault}
         livenessProbe:
           httpGet: {path: /livez, port: 10259, scheme: HTTPS}
         readinessProbe:

@@ -3,17 +3,104 @@
 package main
 
 import (
+	"fmt"
 	"os"
+	"time"
 
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/util/compatibility"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/cli"
+	basecompatibility "k8s.io/component-base/compatibility"
 	_ "k8s.io/component-base/logs/json/register"
 	_ "k8s.io/component-base/metrics/prometheus/clientgo"
 	_ "k8s.io/component-base/metrics/prometheus/version"
+	"k8s.io/component-base/version/verflag"
+	"k8s.io/klog/v2"
+	configv1 "k8s.io/kube-scheduler/config/v1"
 	"k8s.io/kubernetes/cmd/kube-scheduler/app"
+	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
+	"sigs.k8s.io/yaml"
 
+	"example.com/preemption/scheduler/internal/preflight"
 	"example.com/preemption/scheduler/plugin"
 )
 
 func main() {
-	os.Exit(cli.Run(app.NewSchedulerCommand(app.WithPlugin(plugin.Name, plugin.New(plugin.Name)))))
+	var found preflight.Result
+	// Options run once logging is set up.
+	report := func(frameworkruntime.Registry) error {
+		if len(found.Disabled) > 0 {
+			klog.InfoS("Turned off feature gates that need more than the API server serves", "server", found.Server,
+				"notServed", found.Missing, "gates", found.Disabled, "emulatedVersion", utilfeature.DefaultMutableFeatureGate.EmulationVersion().String())
+		}
+		return nil
+	}
+	command := app.NewSchedulerCommand(app.WithPlugin(plugin.Name, plugin.New(plugin.Name)), report)
+	run := command.RunE
+	command.RunE = func(command *cobra.Command, args []string) (err error) {
+		verflag.PrintAndExitIfRequested()
+		if !command.Flags().Changed("write-config-to") {
+			if found, err = adapt(command); err != nil {
+				return err
+			}
+		}
+		return run(command, args)
+	}
+	os.Exit(cli.Run(command))
+}
+
+// adapt fits the feature gates to the API server that the scheduler is about to use.
+func adapt(command *cobra.Command) (preflight.Result, error) {
+	flag := func(name string) string { return command.Flags().Lookup(name).Value.String() }
+	kubeconfig := flag("kubeconfig")
+	if file := flag("config"); file != "" {
+		var err error
+		if kubeconfig, err = readConfig(file); err != nil {
+			return preflight.Result{}, fmt.Errorf("%s: %w", file, err)
+		}
+	}
+	config, err := clientcmd.BuildConfigFromFlags(flag("master"), kubeconfig)
+	if err != nil {
+		return preflight.Result{}, err
+	}
+	config.Timeout, config.QPS = 20*time.Second, -1
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return preflight.Result{}, err
+	}
+	found, err := preflight.Run(command.Context(), client, utilfeature.DefaultMutableFeatureGate, !command.Flags().Changed("emulated-version"))
+	effective := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
+	if v, ok := effective.(basecompatibility.MutableEffectiveVersion); ok && found.Emulated != nil {
+		v.SetEmulationVersion(found.Emulated)
+		v.SetMinCompatibilityVersion(found.Emulated)
+	}
+	return found, err
+}
+
+// readConfig returns the kubeconfig that a configuration names, and reports bad arguments of
+// the plugin before any server is asked. It applies no defaults: these depend on the gates.
+func readConfig(file string) (kubeconfig string, err error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	var config configv1.KubeSchedulerConfiguration
+	if err := yaml.Unmarshal(data, &config); err != nil {
+		return "", err
+	}
+	for i, profile := range config.Profiles {
+		for _, c := range profile.PluginConfig {
+			if c.Name != plugin.Name {
+				continue
+			}
+			if _, err := plugin.PolicyOf(&runtime.Unknown{Raw: c.Args.Raw}); err != nil {
+				return "", fmt.Errorf("profiles[%d]: plugin %s: %w", i, plugin.Name, err)
+			}
+		}
+	}
+	return config.ClientConnection.Kubeconfig, nil
 }

@@ -1,0 +1,88 @@
+package preflight
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/version"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	fakediscovery "k8s.io/client-go/discovery/fake"
+	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/kubernetes/pkg/features"
+)
+
+// server serves and permits everything but the resources named.
+func server(release string, missing []string, denied string) *fake.Clientset {
+	client := fake.NewSimpleClientset()
+	lists := map[string]*metav1.APIResourceList{}
+	for _, n := range needs {
+		for _, name := range n.resources {
+			if slices.Contains(missing, name) {
+				continue
+			}
+			if lists[n.groupVersion] == nil {
+				lists[n.groupVersion] = &metav1.APIResourceList{GroupVersion: n.groupVersion}
+				client.Resources = append(client.Resources, lists[n.groupVersion])
+			}
+			lists[n.groupVersion].APIResources = append(lists[n.groupVersion].APIResources, metav1.APIResource{Name: name})
+		}
+	}
+	client.Discovery().(*fakediscovery.FakeDiscovery).FakedServerVersion = &version.Info{GitVersion: release}
+	client.PrependReactor("create", "selfsubjectaccessreviews", func(action clienttesting.Action) (bool, runtime.Object, error) {
+		review := action.(clienttesting.CreateAction).GetObject().(*authorizationv1.SelfSubjectAccessReview)
+		review.Status.Allowed = review.Spec.ResourceAttributes.Resource != denied
+		return true, review, nil
+	})
+	return client
+}
+
+func TestRun(t *testing.T) {
+	rules := []string{"devicetaintrules"}
+	dra := []string{"devicetaintrules", "deviceclasses", "resourceclaims", "resourceslices"}
+	for _, c := range []struct {
+		name, release   string
+		missing         []string
+		denied, gates   string
+		fixedEmulation  bool
+		dra, taintRules bool
+		emulated, err   string
+	}{
+		{name: "1.37", release: "v1.37.3", dra: true, taintRules: true, emulated: "1.37"},
+		{name: "1.34", release: "v1.34.3-gke.100", missing: rules, denied: rules[0], dra: true, emulated: "1.37"},
+		{name: "1.32", release: "v1.32.0", missing: dra, emulated: "1.34"},
+		{name: "a gate that 1.34 lacks is off already", release: "v1.33.4", missing: dra, gates: "DRADeviceTaintRules=false", emulated: "1.34"},
+		{name: "1.31", release: "v1.31.9", err: "the API server is v1.31.9; this scheduler needs 1.32 or later"},
+		{name: "the user wants the gate", release: "v1.34.3", missing: rules, gates: "DRADeviceTaintRules=true",
+			err: "does not serve resource.k8s.io/v1 devicetaintrules, which the feature gate DRADeviceTaintRules needs: remove it from --feature-gates"},
+		{name: "the user wants a dependent gate", release: "v1.33.4", missing: dra, gates: "DRAAdminAccess=true", err: "the feature gate DRAAdminAccess needs"},
+		{name: "the user chose the emulation", release: "v1.33.4", missing: dra, fixedEmulation: true, err: "remove the flag, or set it to 1.34"},
+		{name: "no PDBs", release: "v1.37.3", missing: []string{"poddisruptionbudgets"}, err: "enable policy/v1"},
+		{name: "not permitted", release: "v1.37.3", denied: "csinodes", err: "may not list and watch csinodes.storage.k8s.io"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			gates := utilfeature.DefaultMutableFeatureGate.DeepCopy()
+			if err := gates.Set(c.gates); err != nil {
+				t.Fatal(err)
+			}
+			r, err := Run(t.Context(), server(c.release, c.missing, c.denied), gates, !c.fixedEmulation)
+			if c.err != "" {
+				if err == nil || !strings.Contains(err.Error(), c.err) {
+					t.Errorf("error %v, want %q", err, c.err)
+				}
+				return
+			}
+			if err != nil || len(gates.Validate()) > 0 {
+				t.Fatal(err, gates.Validate())
+			}
+			dra, rules := gates.Enabled(features.DynamicResourceAllocation), gates.Enabled(features.DRADeviceTaintRules)
+			if dra != c.dra || rules != c.taintRules || gates.EmulationVersion().String() != c.emulated || (len(r.Disabled) == 0) != (len(c.missing) == 0) {
+				t.Errorf("DRA %t, taint rules %t, emulating %s, turned off %v", dra, rules, gates.EmulationVersion(), r.Disabled)
+			}
+		})
+	}
+}
