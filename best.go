@@ -277,7 +277,7 @@ func (a *arithmetic) read(run DryRun) {
 // clashes reports whether the preemptor cannot run beside a pod of the node for
 // its ports.
 func (a *arithmetic) clashes(p *Pod) bool {
-	return slices.ContainsFunc(a.ports, func(r *portsRun) bool { return r.clashesOf(p) > 0 })
+	return slices.ContainsFunc(a.ports, func(r *portsRun) bool { return clashes(r.want, p.HostPorts) > 0 })
 }
 
 // saturated adds and stops at the ends of int64. Sums of requests on a node fit, but

@@ -17,6 +17,8 @@ type ClusterState struct {
 	PodGroups          []*PodGroup
 	CompositePodGroups []*CompositePodGroup
 	DisruptionBudgets  []*PodDisruptionBudget
+	// Namespaces matter only to namespace selectors; see [NamespaceView].
+	Namespaces []*Namespace
 }
 
 // A Cluster is the state that decisions are made on, compiled under the rules of
@@ -56,6 +58,9 @@ type Cluster struct {
 
 	budgets budgetIndex
 	covers  coverSets
+
+	namespaces map[string]map[string]string // their labels
+	topology   topologyIndex
 
 	engine *engine
 }

@@ -24,6 +24,7 @@ func (c *Cluster) State() ClusterState {
 		PodGroups:          sortedValues(c.groups.pod),
 		CompositePodGroups: sortedValues(c.groups.composite),
 		DisruptionBudgets:  c.DisruptionBudgets(),
+		Namespaces:         c.namespacesByName(),
 	}
 	for _, s := range c.slots {
 		state.Pods = append(state.Pods, s.pods...)
@@ -82,7 +83,9 @@ func (c *Cluster) Clone() *Cluster {
 		nominations: maps.Clone(c.nominations),
 		nominees:    maps.Clone(c.nominees),
 		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite)},
+		namespaces:  maps.Clone(c.namespaces),
 	}
+	c.topology.cloneTo(&k.topology)
 	for node, pods := range c.nominated {
 		k.nominated[node] = slices.Clone(pods)
 	}

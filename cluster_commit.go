@@ -22,7 +22,8 @@ import (
 //
 // Pods and budgets are replaced by changed copies; the caller's stay as they are.
 // Pods that were terminating already stay as they are and charge no budget,
-// as the eviction API does. A decision that asks for nothing, because the
+// as the eviction API does; but up to 1.34 they too become [TerminatingByPreemption],
+// so that the preemptor waits for them. A decision that asks for nothing, because the
 // preemptor fits, waits or is ineligible, is a no-op.
 //
 // The decision may have been made on a [Cluster.Clone], or before some updates.
@@ -99,6 +100,7 @@ type commitment struct {
 	cluster     *Cluster
 	victims     []int32
 	evicted     map[int32]bool // the victims
+	marked      []int32        // victims that are terminating for another reason
 	cleared     []int32        // nominations
 	nominations []nomination
 	coming      committed // what those to be nominated request, wherever
@@ -235,6 +237,8 @@ func (m *commitment) evict(victims []*Victim) {
 			case !left && !m.evicted[id]:
 				m.victims = append(m.victims, id)
 				m.evicted[id] = true
+			case e.pod.Termination == TerminatingOther && m.cluster.release.rules().marksTerminatingVictims:
+				m.marked = append(m.marked, id)
 			}
 		}
 	}
@@ -252,6 +256,7 @@ func (m *commitment) apply() error {
 	}
 	c.charge(m.victims)
 	c.terminate(m.victims)
+	c.terminate(m.marked)
 	for _, n := range m.nominations {
 		must(c.Nominate(n.pod, n.node))
 	}

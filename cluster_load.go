@@ -33,6 +33,9 @@ func NewCluster(state ClusterState) (*Cluster, error) {
 	for i, b := range state.DisruptionBudgets {
 		l.note(at("disruption budget", i, b == nil, func() error { return l.addBudget(b) }))
 	}
+	for i, n := range state.Namespaces {
+		l.note(at("namespace", i, n == nil, func() error { return l.addNamespace(n) }))
+	}
 	l.requested = requestColumns{pods: len(state.Pods), byName: make(map[string]int)}
 	l.priorities, l.starts = make([]int32, len(state.Pods)), make([]int64, len(state.Pods))
 	l.enterPods(state.Pods)
@@ -164,6 +167,9 @@ func (l *loading) enterPod(p *Pod, key index.Key) error {
 		}
 		if p.Group != "" {
 			l.enlist(id)
+		}
+		if p.Constraints != nil {
+			l.topology.bind(id, p)
 		}
 	case nominated != "":
 		l.nominations[id] = nominated

@@ -40,6 +40,7 @@ func (c *Cluster) enterNode(n *Node) (*nodeSlot, error) {
 		}
 	}
 	c.byName[n.Name] = s
+	c.topology.domains = nil
 	c.nodes = append(c.nodes, n)
 	c.slots = append(c.slots, s)
 	if n := len(c.vacant); n > 0 {
@@ -64,6 +65,7 @@ func (c *Cluster) UpdateNode(n *Node) error {
 	old := s.node
 	s.node, c.nodes[s.index] = n, n
 	c.moveUnits(s)
+	c.topology.relabel(old, n)
 	c.engine.resize(s, old, n)
 	return nil
 }
@@ -81,6 +83,7 @@ func (c *Cluster) RemoveNode(name string) error {
 	}
 	c.engine.removeNode(s)
 	delete(c.byName, name)
+	c.topology.domains = nil
 	c.homes[s.number] = nil
 	c.vacant = append(c.vacant, s.number)
 	c.nodes = slices.Delete(c.nodes, s.index, s.index+1)

@@ -129,7 +129,8 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 // is compiled. Most updates are of this kind: only the status changed.
 func interchangeable(a, b *Pod) bool {
 	return a.UID == b.UID && a.Priority == b.Priority && a.Start.Equal(b.Start) && a.Group == b.Group &&
-		maps.Equal(a.Requests, b.Requests) && maps.Equal(a.Labels, b.Labels) && slices.Equal(a.HostPorts, b.HostPorts)
+		maps.Equal(a.Requests, b.Requests) && maps.Equal(a.Labels, b.Labels) && slices.Equal(a.HostPorts, b.HostPorts) &&
+		a.Constraints.equal(b.Constraints)
 }
 
 // swap puts an interchangeable pod in the place of the one with that number.
@@ -195,6 +196,7 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 			home.ports++
 		}
 		c.cover(id)
+		c.topology.bind(id, p)
 		if !c.join(id) {
 			c.engine.add(id, a.requests)
 		}
@@ -213,6 +215,7 @@ func (c *Cluster) moveOut(id int32) (place int) {
 	p := e.pod
 	if s := c.home(e); s != nil {
 		c.covers.leave(e.cover, e.home)
+		c.topology.unbind(id, p)
 		if requests, all := c.takeOut(id); all {
 			for _, amount := range requests {
 				s.committed = s.committed.less(amount)

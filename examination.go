@@ -31,6 +31,8 @@ type NodeReport struct {
 	Node *Node
 	// Filter is the node's answer to the preemptor with every pod in place.
 	Filter Status
+	// FilterCause names the pod, port or domain behind Filter, where the filter can.
+	FilterCause Cause
 	// Status is the answer after the dry run, if there was one and it found no
 	// candidate; else it is Filter.
 	Status Status
@@ -38,8 +40,9 @@ type NodeReport struct {
 	Examined bool
 	// Removed are the victims that the dry run took away at first.
 	Removed []*Victim
-	// Shortfalls details the refusal if the preemptor did not fit even then.
+	// Shortfalls and Cause detail the refusal if the preemptor did not fit even then.
 	Shortfalls []Shortfall
+	Cause      Cause
 	// Violating are those whose eviction would violate a budget.
 	Violating []Violation
 	// Protected are the victims that stay because evicting them would violate a
@@ -60,10 +63,10 @@ type NodeReport struct {
 }
 
 // record returns a trace that writes into the report.
-func (r *NodeReport) record() *Trace {
+func (r *NodeReport) record(run DryRun) *Trace {
 	return &Trace{
 		Removed: func(_ *Node, victims []*Victim, status Status, short []Shortfall) {
-			r.Removed, r.afterRemoval, r.Shortfalls = victims, status, short
+			r.Removed, r.afterRemoval, r.Shortfalls, r.Cause = victims, status, short, causeOf(status, run)
 		},
 		Classified: func(_ *Node, violating []Violation) { r.Violating = violating },
 		Protected:  func(_ *Node, protected []Violation) { r.Protected = protected },
@@ -111,7 +114,7 @@ const ReasonNotHelpful = "Preemption is not helpful for scheduling"
 
 // Message returns the text of the FailedScheduling event that kube-scheduler of
 // this release would emit for the preemptor, to the letter: why no node took it,
-// then what became of preemption (in 1.36 behind [NoClaims]). It is empty if a node takes it.
+// then what became of preemption (in 1.34 to 1.36 behind [NoClaims]). It is empty if a node takes it.
 func (x *Examination) Message() string {
 	if x.Outcome == OutcomeFits {
 		return ""
@@ -123,6 +126,9 @@ func (x *Examination) Message() string {
 		}
 	}
 	text := unavailable(len(x.Nodes), reasons)
+	if reasons[reasonNamesConflict] > 0 { // the pod is rejected once, not by each node
+		text = unavailable(len(x.Nodes), nil) + " " + reasonNamesConflict + "."
+	}
 	if p := x.PreemptionMessage(); p != "" {
 		text += " "
 		if x.Release.rules().claimsAnswerFirst {
@@ -133,14 +139,14 @@ func (x *Examination) Message() string {
 	return text
 }
 
-// NoClaims is what stands in Message before preemption's part in 1.36: the answer
+// NoClaims is what stands in Message before preemption's part in 1.34 to 1.36: the answer
 // of kube-scheduler's plugin for resource claims to a pod without claims. Claims
 // are not modelled.
 const NoClaims = "no new claims to deallocate, "
 
 // PreemptionMessage returns the part of Message that is about preemption,
 // without the prefix "preemption: ". It is empty if a node takes the preemptor
-// and, in 1.36, if preemption succeeds.
+// and, up to 1.36, if preemption succeeds.
 func (x *Examination) PreemptionMessage() string {
 	switch x.Outcome {
 	case OutcomeFits:

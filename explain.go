@@ -36,7 +36,7 @@ func (r *NodeReport) explain(b *strings.Builder) {
 		b.WriteString("takes the pod as it is\n")
 		return
 	}
-	b.WriteString(r.Filter.Message())
+	b.WriteString(refusal(r.Filter, nil, r.FilterCause))
 	if !r.Examined {
 		if r.Filter.Code == Unresolvable {
 			b.WriteString("; no eviction helps")
@@ -101,7 +101,7 @@ func (r *NodeReport) withoutVictims() string {
 	if r.afterRemoval.Fits() {
 		return "fits"
 	}
-	return "still refused: " + refusal(r.afterRemoval, r.Shortfalls)
+	return "still refused: " + refusal(r.afterRemoval, r.Shortfalls, r.Cause)
 }
 
 func (r *NodeReport) explainSteps(b *strings.Builder) {
@@ -109,7 +109,7 @@ func (r *NodeReport) explainSteps(b *strings.Builder) {
 	for _, s := range r.Steps {
 		verdict := "stays"
 		if !s.Spared() {
-			verdict = "has to go: " + refusal(s.Status, s.Shortfalls)
+			verdict = "has to go: " + refusal(s.Status, s.Shortfalls, s.Cause)
 		}
 		if len(s.Budgets) > 0 {
 			verdict += " (evicting it violates " + budgetNames(s.Budgets) + ")"
@@ -162,7 +162,10 @@ func (x *Examination) conclude(b *strings.Builder) {
 }
 
 // refusal gives the amounts where they are known, the reasons otherwise.
-func refusal(status Status, short []Shortfall) string {
+func refusal(status Status, short []Shortfall, cause Cause) string {
+	if cause.Kind != CauseNone {
+		return status.Message() + " (" + cause.String() + ")"
+	}
 	if len(short) == 0 {
 		return status.Message()
 	}

@@ -40,16 +40,16 @@ type Prepared interface {
 // back in thought. It is used by one goroutine.
 //
 // Add and Remove are exact inverses in whatever order they come. To remove a pod
-// that is not there, or no longer, may be an error; with the filters of this package
-// that look at pods it is one. The pod runs on the node on: the dry run's own node,
+// that is not there, or no longer, may be an error; for resources, ports and a
+// [FilterFunc] it is one. The pod runs on the node on: the dry run's own node,
 // or another one where a member of an atomic group is removed or added with it.
 // Nominated pods are added to the dry run's own node although they are bound nowhere.
 //
 // Fits has no effect on later answers. A refusal is an answer; an error means
 // that there is none, and ends the work on this node: nothing is called after it.
 //
-// A DryRun may also have a method Shortfalls() []Shortfall, which details the
-// refusal that Fits returned last, for explanations.
+// A DryRun may also have the methods Shortfalls() []Shortfall and Cause() Cause,
+// which detail the refusal that Fits returned last, for explanations.
 type DryRun interface {
 	Add(p *Pod, on *Node) error
 	Remove(p *Pod, on *Node) error
@@ -66,9 +66,10 @@ type Shortfall struct {
 
 // DefaultFilters returns the built-in filters in kube-scheduler's order:
 // [NodeUnschedulable], [TaintToleration], [NodeSelector], [NodePorts],
-// [NodeResources]. The first that refuses a node decides its status.
+// [NodeResources], [PodTopologySpread], [InterPodAffinity]. The first that refuses a
+// node decides its status.
 func DefaultFilters() []Filter {
-	return []Filter{NodeUnschedulable(), TaintToleration(), NodeSelector(), NodePorts(), NodeResources()}
+	return []Filter{NodeUnschedulable(), TaintToleration(), NodeSelector(), NodePorts(), NodeResources(), PodTopologySpread(), InterPodAffinity()}
 }
 
 func shortfalls(d DryRun) []Shortfall {

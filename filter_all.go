@@ -26,6 +26,11 @@ func (a all) Prepare(preemptor *Pod, view View) (Prepared, error) {
 		if p != nil {
 			prepared = append(prepared, namedPrepared{f.Name(), p})
 		}
+		if rule, ok := f.(nodeFilter); ok && rule.preFilter != nil {
+			if first := rule.preFilter(preemptor, view); first != nil {
+				prepared = slices.Insert(prepared, 0, namedPrepared{f.Name(), first})
+			}
+		}
 	}
 	if len(prepared) == 0 {
 		return nil, nil
@@ -174,7 +179,7 @@ func anyOrder(p Prepared) bool {
 	switch p := p.(type) {
 	case preparedAll:
 		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !anyOrder(x.Prepared) })
-	case *preparedResources, *preparedPorts, preparedNodeFilter, fitsEverywhere:
+	case *preparedResources, *preparedPorts, *preparedSpread, *preparedAffinity, preparedNodeFilter, fitsEverywhere:
 		return true
 	}
 	return false
@@ -182,3 +187,6 @@ func anyOrder(p Prepared) bool {
 
 // Shortfalls details the last refusal, if the member that refused does.
 func (r *allRun) Shortfalls() []Shortfall { return shortfalls(r.refused) }
+
+// Cause is that of the member that refused last.
+func (r *allRun) Cause() Cause { return causeOf(Status{Code: Unschedulable}, r.refused) }

@@ -1,5 +1,7 @@
 package preemption
 
+import "slices"
+
 // NodePorts returns the filter that refuses nodes where a pod already claims a
 // host port that the preemptor wants: the same port and protocol, on the same
 // address or with either on every address. Evictions can resolve it.
@@ -40,24 +42,30 @@ func (f *preparedPorts) Begin(node *Node) (DryRun, error) {
 	pods := f.view.PodsOn(node)
 	r := &portsRun{want: f.want, node: node, here: present(pods)}
 	for _, p := range pods {
-		r.clashes += r.clashesOf(p)
+		r.claim(p)
 	}
 	return r, nil
 }
 
-// portsRun counts how many claims clash with the wanted ports: that is all it
-// takes, since a claim is given up exactly when it was made.
+// portsRun keeps the pods whose claims clash with the wanted ports.
 type portsRun struct {
 	want    []HostPort
 	node    *Node
-	clashes int
+	holders []*Pod
+	blamed  *Pod // for the last rejection
 	here    presence
+}
+
+func (r *portsRun) claim(p *Pod) {
+	if clashes(r.want, p.HostPorts) > 0 {
+		r.holders = append(r.holders, p)
+	}
 }
 
 func (r *portsRun) Add(p *Pod, on *Node) error {
 	if on == r.node {
 		r.here.come(p)
-		r.clashes += r.clashesOf(p)
+		r.claim(p)
 	}
 	return nil
 }
@@ -67,13 +75,16 @@ func (r *portsRun) Remove(p *Pod, on *Node) error {
 		if _, there := r.here.leave(p); !there {
 			return errNotOnNode
 		}
-		r.clashes -= r.clashesOf(p)
+		if i := slices.Index(r.holders, p); i >= 0 {
+			r.holders = slices.Delete(r.holders, i, i+1)
+		}
 	}
 	return nil
 }
 
 func (r *portsRun) Fits() (Status, error) {
-	if r.clashes > 0 {
+	if len(r.holders) > 0 {
+		r.blamed = r.holders[0]
 		return Status{Unschedulable, nodePorts{}.Name(), portsTaken}, nil
 	}
 	return Status{}, nil
@@ -82,7 +93,13 @@ func (r *portsRun) Fits() (Status, error) {
 // portsTaken is the reason to refuse, made once.
 var portsTaken = []string{"node(s) didn't have free ports for the requested pod ports"}
 
-func (r *portsRun) clashesOf(p *Pod) int { return clashes(r.want, p.HostPorts) }
+func (r *portsRun) Cause() Cause {
+	if r.blamed == nil {
+		return Cause{}
+	}
+	i := slices.IndexFunc(r.blamed.HostPorts, func(h HostPort) bool { return clashes(r.want, []HostPort{h}) > 0 })
+	return Cause{Kind: CauseHostPort, Pod: r.blamed, Port: r.blamed.HostPorts[i]}
+}
 
 // clashes counts the claims that collide with a wanted port.
 func clashes(want, claims []HostPort) int {

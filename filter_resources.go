@@ -10,7 +10,7 @@ import (
 // NodeResources returns the filter that refuses nodes short of a resource that
 // the preemptor requests, or of room for one more pod. A request of zero is
 // never short, however overcommitted the node is. Evictions can resolve it,
-// unless a request exceeds what the node has at all.
+// unless, from 1.34 on, a request exceeds what the node has at all.
 //
 // It corresponds to kube-scheduler's NodeResourcesFit. Reasons come in its
 // order; extended resources, which it lists in map order, come by name.
@@ -22,7 +22,7 @@ type nodeResources struct{}
 func (nodeResources) Name() string { return "NodeResourcesFit" }
 
 func (nodeResources) Prepare(preemptor *Pod, view View) (Prepared, error) {
-	f := &preparedResources{demands: demandOf(preemptor), view: view}
+	f := &preparedResources{demands: demandOf(preemptor), view: view, givesUp: !rulesOf(view).triesSmallNodes}
 	for _, d := range f.demands {
 		f.short = append(f.short, []string{"Insufficient " + d.name})
 	}
@@ -66,10 +66,11 @@ type preparedResources struct {
 	demands []demand
 	// short holds for each demand the reason to refuse if there is too little, made
 	// once: most refusals have one reason, and need not allocate for it.
-	short [][]string
-	view  View
-	known knownRequests // nil: the pods have to be read
-	rooms sync.Pool     // of *requestRows, for one node after the other
+	short   [][]string
+	view    View
+	givesUp bool          // a node that is too small is unresolvable
+	known   knownRequests // nil: the pods have to be read
+	rooms   sync.Pool     // of *requestRows, for one node after the other
 }
 
 // A compiledView has read before what pods request, as a [Cluster] has.
@@ -233,7 +234,7 @@ func (r *resourcesRun) Fits() (Status, error) {
 		return Status{}, nil
 	}
 	s := Status{Code: Unschedulable, Filter: nodeResources{}.Name()}
-	if r.never {
+	if r.never && r.of.givesUp {
 		s.Code = Unresolvable
 	}
 	if r.seats < 1 {

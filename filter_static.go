@@ -48,16 +48,11 @@ func NodeUnschedulable() Filter {
 }
 
 // TaintToleration returns the filter that refuses nodes with a NoSchedule or
-// NoExecute taint that the pod does not tolerate.
+// NoExecute taint that the pod does not tolerate. Up to 1.33 its reason names the taint.
 func TaintToleration() Filter {
-	return nodeRule("TaintToleration", "node(s) had untolerated taint(s)", untolerated)
-}
-
-// NodeSelector returns the filter that refuses nodes without the labels of the
-// pod's node selector. Its name is that of kube-scheduler's plugin, which applies
-// node affinity too.
-func NodeSelector() Filter {
-	return nodeRule("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", unselected)
+	f := nodeRule("TaintToleration", "node(s) had untolerated taint(s)", untolerated)
+	f.detailed = namingTaint
+	return f
 }
 
 // unschedulableTaint is what a cordoned node would be tainted with.
@@ -67,26 +62,29 @@ func cordoned(preemptor *Pod, node *Node) bool {
 	return node.Unschedulable && !tolerated(preemptor.Tolerations, unschedulableTaint)
 }
 
-func untolerated(preemptor *Pod, node *Node) bool {
-	for _, t := range node.Taints {
+func untolerated(preemptor *Pod, node *Node) bool { return firstUntolerated(preemptor, node) != nil }
+
+func firstUntolerated(preemptor *Pod, node *Node) *Taint {
+	for i, t := range node.Taints {
 		if (t.Effect == NoSchedule || t.Effect == NoExecute) && !tolerated(preemptor.Tolerations, t) {
-			return true
+			return &node.Taints[i]
 		}
 	}
-	return false
+	return nil
 }
 
-func unselected(preemptor *Pod, node *Node) bool {
-	if len(preemptor.NodeSelector) == 0 {
-		return false
+// namingTaint is the answer of releases whose reason names the taint.
+func namingTaint(preemptor *Pod, node *Node) Status {
+	t := firstUntolerated(preemptor, node)
+	if t == nil {
+		return Status{}
 	}
-	want := Selector{MatchLabels: preemptor.NodeSelector}
-	return !want.matches(node.Labels)
+	return Status{Unresolvable, "TaintToleration", []string{"node(s) had untolerated taint {" + t.Key + ": " + t.Value + "}"}}
 }
 
 // nodeRule returns a built-in filter of kube-scheduler's name that gives one
 // reason to refuse.
-func nodeRule(name, reason string, refuses func(preemptor *Pod, node *Node) bool) Filter {
+func nodeRule(name, reason string, refuses func(preemptor *Pod, node *Node) bool) nodeFilter {
 	refusal := Status{Unresolvable, name, []string{reason}}
 	return nodeFilter{name: name, builtin: true, answer: func(preemptor *Pod, node *Node) Status {
 		if refuses(preemptor, node) {
@@ -101,6 +99,11 @@ type nodeFilter struct {
 	builtin bool
 	answer  func(preemptor *Pod, node *Node) Status
 	kept    *keptAnswers // nil: they are not
+	// detailed replaces answer in releases with detailed reasons, unless it is nil.
+	detailed func(preemptor *Pod, node *Node) Status
+	// preFilter returns a rule that runs before all other filters, or nil. It rejects no node
+	// that answer accepts.
+	preFilter func(preemptor *Pod, view View) Prepared
 }
 
 // keptAnswers are the steps of NodeFilterBy. Their address stands for the filter.
@@ -111,7 +114,10 @@ type keptAnswers struct {
 
 func (f nodeFilter) Name() string { return f.name }
 
-func (f nodeFilter) Prepare(preemptor *Pod, _ View) (Prepared, error) {
+func (f nodeFilter) Prepare(preemptor *Pod, view View) (Prepared, error) {
+	if f.detailed != nil && rulesOf(view).detailedReasons {
+		f.answer = f.detailed
+	}
 	return preparedNodeFilter{f, preemptor}, nil
 }
 

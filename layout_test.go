@@ -68,7 +68,7 @@ func TestPagesAreWrapped(t *testing.T) {
 // layers lists the root's files by layer, lowest first. A file belongs to the last
 // layer that has a matching pattern.
 var layers = []struct{ name, patterns string }{
-	{"model", "pod.go node.go selector.go"},
+	{"model", "pod.go node.go selector.go constraints.go"},
 	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go status.go " +
 		"fit.go reprieve.go trace.go best.go policy.go eligibility.go candidate.go sampling.go"},
 	{"state", "cluster*.go budgetindex.go"},

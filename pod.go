@@ -40,6 +40,8 @@ type Pod struct {
 	HostPorts    []HostPort
 	NodeSelector map[string]string
 	Tolerations  []Toleration
+	// Constraints are the pod's required affinity and topology spread, nil for none.
+	Constraints *Constraints
 	// NominatedNode is the node that an earlier preemption is clearing for a
 	// pending pod. It has no meaning for a bound pod.
 	NominatedNode string
@@ -59,6 +61,7 @@ func (p *Pod) Clone() *Pod {
 	c := *p
 	c.Labels, c.Requests, c.NodeSelector = maps.Clone(p.Labels), maps.Clone(p.Requests), maps.Clone(p.NodeSelector)
 	c.HostPorts, c.Tolerations = slices.Clone(p.HostPorts), slices.Clone(p.Tolerations)
+	c.Constraints = p.Constraints.clone()
 	return &c
 }
 
@@ -195,6 +198,12 @@ func (r Resources) usual() bool {
 func validatePodNames(p *Pod) error {
 	if p.Name == "" {
 		return errors.New("preemption: pod without a name")
+	}
+	if p.Constraints == nil {
+		return nil
+	}
+	if err := p.Constraints.Validate(); err != nil {
+		return fmt.Errorf("preemption: pod %s: %w", p, err)
 	}
 	return nil
 }

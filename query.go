@@ -155,6 +155,9 @@ func (q *query) judge(i int) (Status, error) {
 	}
 	test := q.testOn(node, run, &q.examination.Nodes[i].FilterRuns)
 	status, err := test.fits()
+	if q.detailed {
+		q.examination.Nodes[i].FilterCause = causeOf(status, run)
+	}
 	if len(test.nominated) > 0 {
 		finish(run)
 	}
@@ -304,7 +307,7 @@ func (q *query) dryRun(i int) {
 	}
 	var trace *Trace
 	if q.detailed {
-		trace = r.record()
+		trace = r.record(run)
 	}
 	s, err := q.selectOn(q.cluster.slots[i], run, trace, &r.FilterRuns)
 	finish(run)

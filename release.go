@@ -2,6 +2,7 @@ package preemption
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -40,7 +41,16 @@ import (
 //	victims of a gang                                  by importance      violating ones first
 //	lower nominations to its nodes                     stay               are cleared
 //
-// What upstream leaves open is as in 1.38 in every release.
+// What upstream leaves open is as in 1.38 in every release. An empty selector of a topology
+// spread counts pods only in 1.38.
+//
+// Earlier minors, each as its latest patch, are 1.36 except that:
+//
+//   - up to 1.33, a node that is smaller than the request is still tried, the reason for a taint
+//     names it, and the text on failure has no part about claims;
+//   - up to 1.34, a victim that is already terminating is marked as preempted and waited for.
+//
+// The values are not in the order of the versions; see [Release.Before].
 type Release uint8
 
 const (
@@ -48,6 +58,12 @@ const (
 	Release136                   // kube-scheduler 1.36
 	Release137                   // kube-scheduler 1.37
 	Release138                   // kube-scheduler 1.38
+	Release132                   // kube-scheduler 1.32
+	Release133                   // kube-scheduler 1.33
+	Release134                   // kube-scheduler 1.34
+	Release135                   // kube-scheduler 1.35
+
+	newestRelease = Release138
 )
 
 // rules are those rules of a minor that differ between minors.
@@ -74,6 +90,14 @@ type rules struct {
 	// claimsAnswerFirst: before preemption's answer the event has that of the plugin
 	// for resource claims, which has none to deallocate for a pod without claims.
 	claimsAnswerFirst bool
+	// triesSmallNodes: a request above the node's allocatable is not unresolvable.
+	triesSmallNodes bool
+	// detailedReasons: the reason for an untolerated taint names it.
+	detailedReasons bool
+	// marksTerminatingVictims: a victim that is already terminating is marked as preempted.
+	marksTerminatingVictims bool
+	// emptySpreadSelectorCounts: a spread's empty selector counts all pods of the namespace.
+	emptySpreadSelectorCounts bool
 
 	// gangs: preempting groups are decided on.
 	gangs bool
@@ -93,8 +117,27 @@ type rules struct {
 	gangsClearNominations bool
 }
 
-// releases has the rules of each minor, the oldest first.
+// releases has the rules of each minor.
 var releases = [...]rules{
+	Release132: {
+		minor:              "1.32",
+		chargesEveryBudget: true, emptySelectionIsError: true,
+		triesSmallNodes: true, detailedReasons: true, marksTerminatingVictims: true,
+	},
+	Release133: {
+		minor:              "1.33",
+		chargesEveryBudget: true, emptySelectionIsError: true,
+		triesSmallNodes: true, detailedReasons: true, marksTerminatingVictims: true,
+	},
+	Release134: {
+		minor:              "1.34",
+		chargesEveryBudget: true, emptySelectionIsError: true, claimsAnswerFirst: true,
+		marksTerminatingVictims: true,
+	},
+	Release135: {
+		minor:              "1.35",
+		chargesEveryBudget: true, emptySelectionIsError: true, claimsAnswerFirst: true,
+	},
 	Release136: {
 		minor:              "1.36",
 		chargesEveryBudget: true, emptySelectionIsError: true, claimsAnswerFirst: true,
@@ -106,7 +149,7 @@ var releases = [...]rules{
 	},
 	Release138: {
 		minor:                "1.38",
-		emptySelectorMatches: true, groupsAreAtomic: true, announcesVictims: true,
+		emptySelectorMatches: true, groupsAreAtomic: true, announcesVictims: true, emptySpreadSelectorCounts: true,
 		gangs: true, gangsWaitFirst: true, gangsRankNodes: true, gangVictimsAsTried: true, gangsClearNominations: true,
 	},
 }
@@ -115,7 +158,7 @@ var releases = [...]rules{
 // and for a release that there is not.
 func (r Release) rules() *rules {
 	if r == ReleaseNewest || !r.valid() {
-		r = Release(len(releases) - 1)
+		r = newestRelease
 	}
 	return &releases[r]
 }
@@ -126,13 +169,17 @@ func Releases() []Release {
 	for r := ReleaseNewest + 1; r.valid(); r++ {
 		known = append(known, r)
 	}
+	slices.SortFunc(known, func(a, b Release) int { return strings.Compare(a.String(), b.String()) })
 	return known
 }
 
+// Before reports whether r is an older minor than other.
+func (r Release) Before(other Release) bool { return r.rules().minor < other.rules().minor }
+
 func (r Release) valid() bool { return int(r) < len(releases) }
 
-// ParseRelease reads "1.36", "1.37" or "1.38", with or without a leading v and
-// a patch version ("v1.37.2", "1.38.0-beta.0"). The empty string is
+// ParseRelease reads "1.32" to "1.38", with or without a leading v and a patch
+// version ("v1.37.2", "1.38.0-beta.0", "v1.33.5-eks-113cf36"). The empty string is
 // [ReleaseNewest].
 func ParseRelease(s string) (Release, error) {
 	if s == "" {

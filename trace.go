@@ -30,6 +30,8 @@ type Step struct {
 	Status Status
 	// Shortfalls details a refusal, where the filter can.
 	Shortfalls []Shortfall
+	// Cause names the pod, port or domain behind a refusal, where the filter can.
+	Cause Cause
 }
 
 // Spared reports whether the victim could stay.
@@ -55,7 +57,7 @@ func (t *Trace) protected(node *Node, protected []Violation) {
 
 func (t *Trace) reprieved(node *Node, v Violation, status Status, run DryRun) {
 	if t != nil && t.Reprieved != nil {
-		t.Reprieved(node, Step{v, status, refusalDetails(status, run)})
+		t.Reprieved(node, Step{v, status, refusalDetails(status, run), causeOf(status, run)})
 	}
 }
 

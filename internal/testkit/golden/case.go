@@ -28,6 +28,8 @@ type Case struct {
 	PDBs      []PDB  `json:"pdbs"`
 	Preemptor Pod    `json:"preemptor"`
 
+	Namespaces []Namespace `json:"namespaces,omitzero"`
+
 	// Sampling is nil where every potential node is examined.
 	*Sampling
 
@@ -115,6 +117,9 @@ type Pod struct {
 	// Terminating is empty, [ByPreemption] or [ForAnotherReason].
 	Terminating   string `json:"terminating,omitempty"`
 	NominatedNode string `json:"nominatedNode,omitempty"`
+
+	Affinity *Affinity          `json:"affinity,omitempty"`
+	Spread   []SpreadConstraint `json:"topologySpreadConstraints,omitzero"`
 
 	// The remaining fields are those of the preemptor.
 

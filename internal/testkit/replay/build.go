@@ -47,6 +47,9 @@ func State(c *golden.Case, r preemption.Release) (preemption.ClusterState, error
 		}
 		s.CompositePodGroups = append(s.CompositePodGroups, &preemption.CompositePodGroup{Namespace: g.Namespace, Name: g.Name, Priority: g.Priority, DisruptionMode: mode, Parent: g.Parent})
 	}
+	for _, n := range c.Namespaces {
+		s.Namespaces = append(s.Namespaces, &preemption.Namespace{Name: n.Name, Labels: n.Labels})
+	}
 	for _, b := range c.PDBs {
 		s.DisruptionBudgets = append(s.DisruptionBudgets, &preemption.PodDisruptionBudget{
 			Namespace: b.Namespace, Name: b.Name, Selector: selector(b.Selector), Allowed: b.Allowed, Disrupted: b.DisruptedPods,
@@ -71,7 +74,7 @@ func Pod(p *golden.Pod) (*preemption.Pod, error) {
 	out := &preemption.Pod{
 		Namespace: p.Namespace, Name: p.Name, UID: p.UID, Labels: p.Labels, Priority: p.Priority,
 		Requests: preemption.Resources(p.Requests), NodeSelector: p.NodeSelector,
-		NodeName: p.Node, NominatedNode: p.NominatedNode, Start: p.Start, Group: p.Group,
+		NodeName: p.Node, NominatedNode: p.NominatedNode, Start: p.Start, Group: p.Group, Constraints: constraints(p),
 	}
 	for _, h := range p.HostPorts {
 		out.HostPorts = append(out.HostPorts, preemption.HostPort(h))
@@ -114,13 +117,7 @@ func selector(s *golden.Selector) *preemption.Selector {
 	if s == nil {
 		return nil
 	}
-	out := &preemption.Selector{MatchLabels: s.MatchLabels}
-	for _, r := range s.MatchExpressions {
-		out.MatchExpressions = append(out.MatchExpressions, preemption.Requirement{
-			Key: r.Key, Operator: preemption.SelectorOperator(r.Operator), Values: r.Values,
-		})
-	}
-	return out
+	return &preemption.Selector{MatchLabels: s.MatchLabels, MatchExpressions: requirements(s.MatchExpressions)}
 }
 
 // sampling returns the case's window, nil if every node is looked at.

@@ -45,15 +45,20 @@ func Compose(c *golden.Case, r preemption.Release) (golden.Answer, error) {
 	return p.answer, err
 }
 
-// snapshot is the least a View takes.
+// snapshot is a View without indexes.
 type snapshot struct {
-	nodes     []*preemption.Node
-	pods      map[string][]*preemption.Pod
-	nominated map[string][]*preemption.Pod
+	release    preemption.Release
+	namespaces map[string]map[string]string
+	nodes      []*preemption.Node
+	pods       map[string][]*preemption.Pod
+	nominated  map[string][]*preemption.Pod
 }
 
 func newSnapshot(state preemption.ClusterState) *snapshot {
-	s := &snapshot{state.Nodes, map[string][]*preemption.Pod{}, map[string][]*preemption.Pod{}}
+	s := &snapshot{state.Release, map[string]map[string]string{}, state.Nodes, map[string][]*preemption.Pod{}, map[string][]*preemption.Pod{}}
+	for _, n := range state.Namespaces {
+		s.namespaces[n.Name] = n.Labels
+	}
 	for _, p := range state.Pods {
 		if p.NodeName != "" {
 			s.pods[p.NodeName] = append(s.pods[p.NodeName], p)
@@ -64,9 +69,11 @@ func newSnapshot(state preemption.ClusterState) *snapshot {
 	return s
 }
 
-func (s *snapshot) Nodes() []*preemption.Node                   { return s.nodes }
-func (s *snapshot) NominatedTo(node string) []*preemption.Pod   { return s.nominated[node] }
-func (s *snapshot) PodsOn(n *preemption.Node) []*preemption.Pod { return s.pods[n.Name] }
+func (s *snapshot) Release() preemption.Release                   { return s.release }
+func (s *snapshot) NamespaceLabels() map[string]map[string]string { return s.namespaces }
+func (s *snapshot) Nodes() []*preemption.Node                     { return s.nodes }
+func (s *snapshot) NominatedTo(node string) []*preemption.Pod     { return s.nominated[node] }
+func (s *snapshot) PodsOn(n *preemption.Node) []*preemption.Pod   { return s.pods[n.Name] }
 
 type composed struct {
 	c         *golden.Case

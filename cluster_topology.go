@@ -1,0 +1,297 @@
+package preemption
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+)
+
+// topologyIndex lets affinity and spread filters find pods without reading them all.
+//
+// Anti-affinity terms are indexed as their pods are bound. Which labels matter is known only once
+// a preemptor asks, so labels and domains are indexed by the first query that needs them, and
+// clusters without constraints pay nothing. Queries hold mu to use those two maps. An index that
+// is built changes only in updates, which never run beside queries.
+type topologyIndex struct {
+	terms map[termFile]map[string]*sharedTerm // then by their text
+
+	mu      sync.Mutex
+	labels  map[string]*labelIndex // by key
+	domains map[string]*domains    // by key; dropped when nodes or their labels change
+}
+
+// A termFile is what a pod needs in order to match some terms. Empty fields require nothing.
+type termFile struct {
+	namespace string
+	label
+}
+
+// A sharedTerm is an anti-affinity term that several pods have, such as the replicas of a workload.
+type sharedTerm struct {
+	term      *PodAffinityTerm
+	namespace string
+	pods      map[int32]int // how often each pod has it
+}
+
+// A labelIndex lists the bound pods that have one label key.
+type labelIndex struct {
+	key    string                        // anyLabel lists every pod
+	pods   map[string]map[string][]int32 // by value, then by namespace
+	places []int32                       // by pod: its place in its list
+}
+
+// anyLabel is not a valid key.
+const anyLabel = ""
+
+// bind records a pod that has been bound.
+func (x *topologyIndex) bind(id int32, p *Pod) {
+	if len(x.labels) > 0 {
+		for _, l := range x.labels {
+			l.add(id, p)
+		}
+	}
+	terms := p.constraints().PodAntiAffinity
+	for i := range terms {
+		file, text := fileTerm(&terms[i], p.Namespace)
+		if x.terms == nil {
+			x.terms = make(map[termFile]map[string]*sharedTerm)
+		}
+		if x.terms[file] == nil {
+			x.terms[file] = make(map[string]*sharedTerm)
+		}
+		if x.terms[file][text] == nil {
+			x.terms[file][text] = &sharedTerm{&terms[i], p.Namespace, make(map[int32]int)}
+		}
+		x.terms[file][text].pods[id]++
+	}
+}
+
+// unbind undoes bind.
+func (x *topologyIndex) unbind(id int32, p *Pod) {
+	if len(x.labels) > 0 {
+		for _, l := range x.labels {
+			l.remove(id, p)
+		}
+	}
+	if len(x.terms) == 0 {
+		return
+	}
+	terms := p.constraints().PodAntiAffinity
+	for i := range terms {
+		file, text := fileTerm(&terms[i], p.Namespace)
+		if shared := x.terms[file][text]; shared != nil {
+			if delete(shared.pods, id); len(shared.pods) == 0 {
+				delete(x.terms[file], text)
+			}
+		}
+		if len(x.terms[file]) == 0 {
+			delete(x.terms, file)
+		}
+	}
+}
+
+// fileTerm returns where a term is filed, and a text that only equal terms share.
+func fileTerm(t *PodAffinityTerm, namespace string) (file termFile, text string) {
+	if len(t.Namespaces) == 0 && t.NamespaceSelector == nil {
+		file.namespace = namespace
+	}
+	if t.Selector != nil {
+		file.label, _ = required(t.Selector)
+	}
+	// Selectors are valid, so they need no quotes. Maps are printed in the order of their keys.
+	return file, fmt.Sprintf("%q %q %q %v %v", namespace, t.TopologyKey, t.Namespaces, t.Selector, t.NamespaceSelector)
+}
+
+// relabel follows the update of a node.
+func (x *topologyIndex) relabel(old, n *Node) {
+	for key := range x.domains {
+		before, had := old.Labels[key]
+		if after, has := n.Labels[key]; had != has || before != after {
+			delete(x.domains, key)
+		}
+	}
+}
+
+func (l *labelIndex) valueOf(p *Pod) (value string, ok bool) {
+	if l.key == anyLabel {
+		return "", true
+	}
+	value, ok = p.Labels[l.key]
+	return value, ok
+}
+
+func (l *labelIndex) add(id int32, p *Pod) {
+	value, ok := l.valueOf(p)
+	if !ok {
+		return
+	}
+	lists := l.pods[value]
+	if lists == nil {
+		lists = make(map[string][]int32)
+		l.pods[value] = lists
+	}
+	if missing := int(id) + 1 - len(l.places); missing > 0 {
+		l.places = append(l.places, make([]int32, missing)...)
+	}
+	list := lists[p.Namespace]
+	l.places[id], lists[p.Namespace] = int32(len(list)), append(list, id)
+}
+
+func (l *labelIndex) remove(id int32, p *Pod) {
+	value, ok := l.valueOf(p)
+	if !ok {
+		return
+	}
+	lists := l.pods[value]
+	list := lists[p.Namespace]
+	end := len(list) - 1
+	list[l.places[id]], l.places[list[end]] = list[end], l.places[id]
+	if end > 0 {
+		lists[p.Namespace] = list[:end]
+	} else if delete(lists, p.Namespace); len(lists) == 0 {
+		delete(l.pods, value)
+	}
+}
+
+// find returns the pods with one of the values in one of the namespaces, or in any if there are none.
+func (l *labelIndex) find(values, namespaces []string) (lists [][]int32, pods int) {
+	for i, value := range values {
+		if slices.Contains(values[:i], value) {
+			continue
+		}
+		if len(namespaces) == 0 {
+			lists = slices.AppendSeq(lists, maps.Values(l.pods[value]))
+		}
+		for _, namespace := range namespaces {
+			lists = append(lists, l.pods[value][namespace])
+		}
+	}
+	for _, list := range lists {
+		pods += len(list)
+	}
+	return lists, pods
+}
+
+func (x *topologyIndex) cloneTo(k *topologyIndex) {
+	k.terms = cloneValues(x.terms, func(terms map[string]*sharedTerm) map[string]*sharedTerm {
+		return cloneValues(terms, func(t *sharedTerm) *sharedTerm { return &sharedTerm{t.term, t.namespace, maps.Clone(t.pods)} })
+	})
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	k.labels = cloneValues(x.labels, func(l *labelIndex) *labelIndex {
+		pods := cloneValues(l.pods, func(lists map[string][]int32) map[string][]int32 { return cloneValues(lists, slices.Clone) })
+		return &labelIndex{l.key, pods, slices.Clone(l.places)}
+	})
+}
+
+func cloneValues[K comparable, V any](m map[K]V, clone func(V) V) map[K]V {
+	copies := maps.Clone(m)
+	for k, v := range copies {
+		copies[k] = clone(v)
+	}
+	return copies
+}
+
+// clusterTopology is the [topology] of a cluster.
+type clusterTopology struct{ *Cluster }
+
+func (c *Cluster) topologyOf(view View) topology {
+	if view != View(c) {
+		return nil
+	}
+	return clusterTopology{c}
+}
+
+func (c clusterTopology) domains(key string) *domains {
+	x := &c.topology
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.domains[key] == nil {
+		if x.domains == nil {
+			x.domains = make(map[string]*domains)
+		}
+		x.domains[key] = newDomains(key, c.nodes)
+	}
+	return x.domains[key]
+}
+
+func (c clusterTopology) labelIndex(key string) *labelIndex {
+	x := &c.topology
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.labels[key] == nil {
+		l := &labelIndex{key, make(map[string]map[string][]int32), make([]int32, len(c.pods.entries))}
+		for id, e := range c.pods.entries {
+			if e.pod != nil && e.home != none {
+				l.add(int32(id), e.pod)
+			}
+		}
+		if x.labels == nil {
+			x.labels = make(map[string]*labelIndex)
+		}
+		x.labels[key] = l
+	}
+	return x.labels[key]
+}
+
+// selected starts from the In requirement that leaves the fewest pods, and tests the others.
+func (c clusterTopology) selected(namespaces []string, s *Selector) boundPods {
+	var lists [][]int32
+	chosen, fewest := -1, 0
+	for i, r := range s.MatchExpressions {
+		if r.Operator != SelectorIn {
+			continue
+		}
+		if found, pods := c.labelIndex(r.Key).find(r.Values, namespaces); chosen < 0 || pods < fewest {
+			lists, chosen, fewest = found, i, pods
+		}
+	}
+	rest := s
+	if chosen < 0 {
+		lists, _ = c.labelIndex(anyLabel).find([]string{""}, namespaces)
+	} else {
+		rest = &Selector{MatchExpressions: slices.Concat(s.MatchExpressions[:chosen], s.MatchExpressions[chosen+1:])}
+	}
+	return func(visit func(*Pod, int)) {
+		for _, list := range lists {
+			for _, id := range list {
+				if e := c.pods.at(id); rest.empty() || rest.matches(e.pod.Labels) {
+					visit(e.pod, int(c.rows[e.home]))
+				}
+			}
+		}
+	}
+}
+
+func (c clusterTopology) repellers(p *Pod) []repeller {
+	if len(c.topology.terms) == 0 {
+		return nil
+	}
+	var found []repeller
+	collect := func(l label) {
+		for _, namespace := range slices.Compact([]string{p.Namespace, ""}) {
+			for _, t := range c.topology.terms[termFile{namespace, l}] {
+				found = append(found, repeller{t.term, t.namespace, c.holders(t)})
+			}
+		}
+	}
+	collect(label{})
+	for key, value := range p.Labels {
+		if key != anyLabel {
+			collect(label{key, value})
+		}
+	}
+	return found
+}
+
+func (c clusterTopology) holders(t *sharedTerm) boundPods {
+	return func(visit func(*Pod, int)) {
+		for id, times := range t.pods {
+			for range times {
+				e := c.pods.at(id)
+				visit(e.pod, int(c.rows[e.home]))
+			}
+		}
+	}
+}

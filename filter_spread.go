@@ -1,0 +1,268 @@
+package preemption
+
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
+// PodTopologySpread returns the filter for topology spread constraints. A node is rejected if its
+// domain, with the preemptor, would have more than MaxSkew matching pods above the emptiest
+// domain. Evictions can resolve that, but not a missing topology key. Only nodes that have the
+// keys of all constraints are counted.
+//
+// Like kube-scheduler's plugin it does not count terminating pods, nor before 1.38 any pod for an
+// empty selector, and yet subtracts them when a dry run removes them. So a terminating pod can be
+// chosen as a victim although that changes nothing.
+//
+// The emptiest domain is always exact. Upstream tracks only the lowest two, so its answer depends
+// on map order when a victim group spans domains.
+func PodTopologySpread() Filter { return podTopologySpread{} }
+
+type podTopologySpread struct{}
+
+func (podTopologySpread) Name() string { return "PodTopologySpread" }
+
+func (podTopologySpread) Prepare(preemptor *Pod, view View) (Prepared, error) {
+	constraints := preemptor.constraints().TopologySpread
+	if len(constraints) == 0 {
+		return nil, nil
+	}
+	if err := preemptor.Constraints.Validate(); err != nil {
+		return nil, err
+	}
+	t := topologyOf(view)
+	f := &preparedSpread{preemptor: preemptor, spreads: make([]spread, len(constraints))}
+	for i := range constraints {
+		f.spreads[i] = newSpread(&constraints[i], preemptor, t.domains(constraints[i].TopologyKey))
+	}
+	for i := range f.spreads {
+		f.count(&f.spreads[i], view, t)
+	}
+	return f, nil
+}
+
+type preparedSpread struct {
+	preemptor *Pod
+	spreads   []spread
+}
+
+// A spread is one constraint with the pods that it counts.
+type spread struct {
+	domainCounts
+	constraint *TopologySpreadConstraint
+	selector   *Selector // with MatchLabelKeys merged; nil matches no pod
+	self       int       // 1 if the preemptor matches
+
+	// levels says how many counted domains have each number of pods, lowest first. It is empty if
+	// there are fewer than MinDomains.
+	levels []spreadLevel
+	// evictable bounds, by node, how far evictions can lower its domain's count. It is nil if a
+	// matching pod is in a group, which may be evicted from another node.
+	evictable []int32
+}
+
+type spreadLevel struct{ pods, domains int32 }
+
+func newSpread(c *TopologySpreadConstraint, preemptor *Pod, d *domains) spread {
+	s := spread{domainCounts: domainCounts{d, make([]int32, len(d.numbers))}, constraint: c}
+	if c.Selector == nil {
+		return s
+	}
+	s.selector = c.Selector.listed()
+	for _, key := range c.MatchLabelKeys {
+		if value, ok := preemptor.Labels[key]; ok {
+			s.selector.MatchExpressions = append(s.selector.MatchExpressions, Requirement{key, SelectorIn, []string{value}})
+		}
+	}
+	if s.selector.matches(preemptor.Labels) {
+		s.self = 1
+	}
+	return s
+}
+
+// admits applies the inclusion policies to a node.
+func (s *spread) admits(preemptor *Pod, n *Node) bool {
+	return (s.constraint.NodeAffinityPolicy == PolicyIgnore || !unselected(preemptor, n)) &&
+		(s.constraint.NodeTaintsPolicy != PolicyHonor || !untolerated(preemptor, n))
+}
+
+func (f *preparedSpread) count(s *spread, view View, t topology) {
+	nodes := view.Nodes()
+	counted, exists := make([]bool, len(nodes)), make([]bool, len(s.counts))
+	for i, n := range nodes {
+		if f.labelled(i) && s.admits(f.preemptor, n) {
+			counted[i], exists[s.ofNode[i]] = true, true
+		}
+	}
+
+	s.evictable = make([]int32, len(nodes))
+	if s.selector != nil {
+		countsPods, grouped := !s.selector.empty() || rulesOf(view).emptySpreadSelectorCounts, false
+		t.selected([]string{f.preemptor.Namespace}, s.selector)(func(p *Pod, node int) {
+			if !counted[node] {
+				return
+			}
+			if countsPods && p.Termination == NotTerminating {
+				s.counts[s.ofNode[node]]++
+			}
+			if p.Priority < f.preemptor.Priority {
+				s.evictable[node]++
+			}
+			grouped = grouped || p.Group != ""
+		})
+		if grouped {
+			s.evictable = nil
+		}
+	}
+
+	domains := int32(0)
+	for domain, pods := range s.counts {
+		if exists[domain] {
+			domains++
+			s.addToLevel(pods)
+		}
+	}
+	if domains < s.constraint.MinDomains {
+		s.levels = nil
+	}
+}
+
+func (s *spread) addToLevel(pods int32) {
+	i, found := slices.BinarySearchFunc(s.levels, pods, func(l spreadLevel, pods int32) int { return cmp.Compare(l.pods, pods) })
+	if !found {
+		s.levels = slices.Insert(s.levels, i, spreadLevel{pods: pods})
+	}
+	s.levels[i].domains++
+}
+
+// labelled reports whether the node with that index has the keys of all constraints.
+func (f *preparedSpread) labelled(node int) bool {
+	for i := range f.spreads {
+		if f.spreads[i].ofNode[node] == noDomain {
+			return false
+		}
+	}
+	return true
+}
+
+// A domainChange is how many pods a dry run has added to a counted domain, less those removed.
+type domainChange struct{ domain, delta int32 }
+
+// skew returns how far a domain would be above the emptiest one, with the preemptor in it.
+func (s *spread) skew(domain int32, changes []domainChange) int {
+	pods, least := s.at(domain), math.MaxInt32
+	for _, c := range changes {
+		if least = min(least, s.at(c.domain)+int(c.delta)); c.domain == domain {
+			pods += int(c.delta)
+		}
+	}
+	if len(s.levels) == 0 {
+		return pods + s.self
+	}
+	for _, l := range s.levels {
+		unchanged := l.domains
+		for _, c := range changes {
+			if s.counts[c.domain] == l.pods {
+				unchanged--
+			}
+		}
+		if unchanged > 0 {
+			least = min(least, int(l.pods))
+			break
+		}
+	}
+	return pods + s.self - least
+}
+
+// Monotone is true: a pod added to the node raises the minimum no more than the node's domain.
+func (*preparedSpread) Monotone() bool { return true }
+
+func (f *preparedSpread) infeasible(node int) bool {
+	if !f.labelled(node) {
+		return true
+	}
+	for i := range f.spreads {
+		s := &f.spreads[i]
+		if s.evictable == nil {
+			continue
+		}
+		var changes []domainChange
+		if n := s.evictable[node]; n > 0 {
+			changes = []domainChange{{s.ofNode[node], -n}}
+		}
+		if s.skew(s.ofNode[node], changes) > int(s.constraint.MaxSkew) {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *preparedSpread) Begin(node *Node) (DryRun, error) {
+	r := &spreadRun{of: f, node: node, states: make([]spreadState, len(f.spreads))}
+	for i := range f.spreads {
+		r.states[i].domain = f.spreads[i].of(node)
+	}
+	return r, nil
+}
+
+type spreadRun struct {
+	of     *preparedSpread
+	node   *Node
+	states []spreadState // by constraint
+	cause  Cause         // of the last rejection
+}
+
+type spreadState struct {
+	domain  int32 // of the dry run's node
+	changes []domainChange
+}
+
+func (r *spreadRun) Add(p *Pod, on *Node) error    { r.move(p, on, 1); return nil }
+func (r *spreadRun) Remove(p *Pod, on *Node) error { r.move(p, on, -1); return nil }
+
+func (r *spreadRun) move(p *Pod, on *Node, delta int32) {
+	f := r.of
+	if p.Namespace != f.preemptor.Namespace {
+		return
+	}
+	for i := range f.spreads {
+		s := &f.spreads[i]
+		if s.selector == nil || !s.selector.matches(p.Labels) || !s.admits(f.preemptor, on) {
+			continue
+		}
+		if slices.ContainsFunc(f.spreads, func(o spread) bool { return o.of(on) == noDomain }) {
+			return
+		}
+		state, domain := &r.states[i], s.of(on)
+		if k := slices.IndexFunc(state.changes, func(c domainChange) bool { return c.domain == domain }); k >= 0 {
+			state.changes[k].delta += delta
+		} else {
+			state.changes = append(state.changes, domainChange{domain, delta})
+		}
+	}
+}
+
+const reasonSpread = "node(s) didn't match pod topology spread constraints"
+
+var (
+	spreadTooUneven  = Status{Unschedulable, podTopologySpread{}.Name(), []string{reasonSpread}}
+	spreadUnlabelled = Status{Unresolvable, podTopologySpread{}.Name(), []string{reasonSpread + " (missing required label)"}}
+)
+
+func (r *spreadRun) Fits() (Status, error) {
+	for i, state := range r.states {
+		s := &r.of.spreads[i]
+		if state.domain == noDomain {
+			r.cause = Cause{Kind: CauseMissingLabel, TopologyKey: s.key}
+			return spreadUnlabelled, nil
+		}
+		if skew, most := s.skew(state.domain, state.changes), int(s.constraint.MaxSkew); skew > most {
+			r.cause = Cause{Kind: CauseSkew, TopologyKey: s.key, Domain: r.node.Labels[s.key], Skew: skew, MaxSkew: most}
+			return spreadTooUneven, nil
+		}
+	}
+	return Status{}, nil
+}
+
+func (r *spreadRun) Cause() Cause { return r.cause }
