@@ -2,7 +2,10 @@ package kube
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,6 +26,11 @@ type Scale func(namespace string, controller metav1.OwnerReference) (int32, erro
 //
 // Pods listed as disrupted are taken to be so still: when that was is not looked
 // at. A failing scale fails the whole, as in the controller.
+//
+// During a rollout the controller expects the replicas of the Deployment, not the
+// sum over its ReplicaSets. So where pods belong to several ReplicaSets of one
+// Deployment, scale is first asked for that Deployment, by kind and name. If it
+// does not know it (an error, or zero), the ReplicaSets are asked for and added up.
 func Availability(b *policyv1.PodDisruptionBudget, pods []*v1.Pod, scale Scale) (preemption.Availability, error) {
 	var a preemption.Availability
 	spec := field.NewPath("spec")
@@ -43,6 +51,7 @@ func Availability(b *policyv1.PodDisruptionBudget, pods []*v1.Pod, scale Scale) 
 	countPods := a.MinAvailable != nil && !a.MinAvailable.Percent
 	countScales := a.MaxUnavailable != nil || a.MinAvailable != nil && !countPods
 	seen := make(map[types.UID]bool)
+	var workloads []workload
 	for _, p := range pods {
 		if p.Namespace != b.Namespace || !selector.Matches(labels.Set(p.Labels)) {
 			continue
@@ -58,14 +67,54 @@ func Availability(b *policyv1.PodDisruptionBudget, pods []*v1.Pod, scale Scale) 
 			continue
 		}
 		seen[controller.UID] = true
-		n, err := scale(p.Namespace, *controller)
-		if err != nil {
-			return a, &ObjectError{"PodDisruptionBudget", b.Namespace, b.Name,
-				fmt.Errorf("scale of %s %s: %w", controller.Kind, controller.Name, err)}
+		name := deploymentOf(p, controller)
+		if i := slices.IndexFunc(workloads, func(w workload) bool { return name != "" && w.deployment == name }); i >= 0 {
+			workloads[i].controllers = append(workloads[i].controllers, *controller)
+		} else {
+			workloads = append(workloads, workload{name, []metav1.OwnerReference{*controller}})
 		}
-		a.Expected += int(n)
+	}
+	for _, w := range workloads {
+		n, err := w.replicas(b.Namespace, scale)
+		if err != nil {
+			return a, &ObjectError{"PodDisruptionBudget", b.Namespace, b.Name, err}
+		}
+		a.Expected += n
 	}
 	return a, nil
+}
+
+// A workload is one controller, or the ReplicaSets of one Deployment.
+type workload struct {
+	deployment  string
+	controllers []metav1.OwnerReference
+}
+
+// deploymentOf relies on how a Deployment names its ReplicaSets. It returns "" for other pods.
+func deploymentOf(p *v1.Pod, controller *metav1.OwnerReference) string {
+	hash := p.Labels[appsv1.DefaultDeploymentUniqueLabelKey]
+	if name, ok := strings.CutSuffix(controller.Name, "-"+hash); ok && hash != "" && controller.Kind == "ReplicaSet" {
+		return name
+	}
+	return ""
+}
+
+func (w workload) replicas(namespace string, scale Scale) (int, error) {
+	if len(w.controllers) > 1 {
+		deployment := metav1.OwnerReference{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: "Deployment", Name: w.deployment}
+		if n, err := scale(namespace, deployment); err == nil && n > 0 {
+			return int(n), nil
+		}
+	}
+	sum := 0
+	for _, controller := range w.controllers {
+		n, err := scale(namespace, controller)
+		if err != nil {
+			return 0, fmt.Errorf("scale of %s %s: %w", controller.Kind, controller.Name, err)
+		}
+		sum += int(n)
+	}
+	return sum, nil
 }
 
 // amountOf reads a number of pods or a percentage, nil if it is not set.

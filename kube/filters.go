@@ -10,19 +10,13 @@ import (
 	"example.com/preemption"
 )
 
-// Filters returns [preemption.DefaultFilters] with [NodeAffinity] in the place of
-// the node selector.
-func Filters() []preemption.Filter {
-	filters := preemption.DefaultFilters()
-	selector := preemption.NodeSelector().Name()
-	i := slices.IndexFunc(filters, func(f preemption.Filter) bool { return f.Name() == selector })
-	filters[i] = NodeAffinity()
-	return filters
-}
+// Filters returns [preemption.DefaultFilters], which cover all that [Pod] converts.
+func Filters() []preemption.Filter { return preemption.DefaultFilters() }
 
 // NodeAffinity returns the filter that refuses nodes which do not match the
 // pod's node selector and required node affinity. It reads both from the
-// Kubernetes objects that pods and nodes were converted from.
+// Kubernetes objects that pods and nodes were converted from. [preemption.NodeSelector]
+// does the same from the converted pod, and faster.
 func NodeAffinity() preemption.Filter { return nodeAffinity{} }
 
 type nodeAffinity struct{}
@@ -54,10 +48,7 @@ func (p preparedAffinity) Begin(node *preemption.Node) (preemption.DryRun, error
 	if n == nil {
 		return nil, fmt.Errorf("node %s was not converted from a Kubernetes node", node.Name)
 	}
-	ok, err := p.required.Match(n)
-	if err != nil {
-		return nil, err
-	}
+	ok, _ := p.required.Match(n) // as in kube-scheduler, a term that cannot be parsed does not match
 	return affinityRun(ok), nil
 }
 
@@ -78,8 +69,7 @@ func (matches affinityRun) Fits() (preemption.Status, error) {
 }
 
 // Unjudged lists the fields of a pod that restrict its placement in ways that
-// [Filters] overlook. Restrictions that other pods impose on it, by their
-// anti-affinity, are not among them.
+// [Filters] overlook.
 func Unjudged(p *v1.Pod) []string {
 	var fields []string
 	note := func(overlooked bool, path string) {
@@ -87,13 +77,6 @@ func Unjudged(p *v1.Pod) []string {
 			fields = append(fields, path)
 		}
 	}
-	if a := p.Spec.Affinity; a != nil {
-		note(a.PodAffinity != nil && len(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0, "spec.affinity.podAffinity")
-		note(a.PodAntiAffinity != nil && len(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0, "spec.affinity.podAntiAffinity")
-	}
-	note(slices.ContainsFunc(p.Spec.TopologySpreadConstraints, func(c v1.TopologySpreadConstraint) bool {
-		return c.WhenUnsatisfiable != v1.ScheduleAnyway
-	}), "spec.topologySpreadConstraints")
 	note(slices.ContainsFunc(p.Spec.Volumes, func(v v1.Volume) bool {
 		return v.PersistentVolumeClaim != nil || v.Ephemeral != nil
 	}), "spec.volumes")

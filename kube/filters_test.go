@@ -135,7 +135,6 @@ func TestUnjudged(t *testing.T) {
 	p.Spec.ResourceClaims = []v1.PodResourceClaim{{Name: "gpu"}}
 	p.Spec.SchedulingGates = []v1.PodSchedulingGate{{Name: "wait"}}
 	want := []string{
-		"spec.affinity.podAffinity", "spec.affinity.podAntiAffinity", "spec.topologySpreadConstraints",
 		"spec.volumes", "spec.resourceClaims", "spec.schedulingGates",
 	}
 	if diff := cmp.Diff(want, kube.Unjudged(p)); diff != "" {

@@ -24,6 +24,8 @@ type Objects struct {
 	PriorityClasses      []*schedulingv1.PriorityClass
 	PodGroups            []*schedulingv1beta1.PodGroup
 	CompositePodGroups   []*schedulingv1alpha3.CompositePodGroup
+	// Namespaces are needed where a pod affinity term has a namespace selector.
+	Namespaces []*v1.Namespace
 }
 
 // State converts all objects. The error joins all that is wrong, an
@@ -48,7 +50,7 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 		if Finished(p) || p.Spec.NodeName != "" && !known[p.Spec.NodeName] {
 			continue
 		}
-		pod, err := Pod(p, classes)
+		pod, err := PodForRelease(release, p, classes)
 		s.Pods, errs = collect(s.Pods, pod, errs, err)
 	}
 	for _, b := range o.PodDisruptionBudgets {
@@ -62,13 +64,17 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 		group, err := CompositePodGroup(g, classes)
 		s.CompositePodGroups, errs = collect(s.CompositePodGroups, group, errs, err)
 	}
+	for _, n := range o.Namespaces {
+		s.Namespaces = append(s.Namespaces, Namespace(n))
+	}
 	return s, errors.Join(errs...)
 }
 
 // missing returns an error that names the elements which are nil.
 func (o *Objects) missing() error {
 	return errors.Join(missing("node", o.Nodes), missing("pod", o.Pods), missing("disruption budget", o.PodDisruptionBudgets),
-		missing("priority class", o.PriorityClasses), missing("pod group", o.PodGroups), missing("composite pod group", o.CompositePodGroups))
+		missing("priority class", o.PriorityClasses), missing("pod group", o.PodGroups), missing("composite pod group", o.CompositePodGroups),
+		missing("namespace", o.Namespaces))
 }
 
 func missing[T any](kind string, list []*T) error {

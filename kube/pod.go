@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -16,20 +17,32 @@ import (
 //
 // The priority is the pod's own. That of a member of a group follows from the
 // groups; see [preemption.Release].
+//
+// It follows the newest release; [PodForRelease] follows any.
 func Pod(p *v1.Pod, classes *PriorityClasses) (*preemption.Pod, error) {
-	needs, wrong := requests(p)
-	return podOf(p, classes, needs, wrong)
+	return PodForRelease(preemption.ReleaseNewest, p, classes)
+}
+
+// PodForRelease is [Pod] with the requests and host ports that a release counts:
+//
+//   - 1.32 reads the spec alone, and ignores the host ports of sidecars.
+//   - From 1.33 a bound pod's status counts too, container by container; from 1.37 as sums.
+//   - From 1.34 pod-level requests count, and from 1.36 the pod-level status.
+//   - 1.36 and 1.37 add the overhead to a status that includes it; 1.38 does not.
+func PodForRelease(release preemption.Release, p *v1.Pod, classes *PriorityClasses) (*preemption.Pod, error) {
+	needs, wrong := requests(p, release)
+	return podOf(release, p, classes, needs, wrong)
 }
 
 // PodRequesting is [Pod] for callers that know what the pod requests on its node,
 // as a scheduler does that has added it up already: mostly that is the larger part
 // of the work. Requests are as in [preemption.Pod], and are kept.
 func PodRequesting(p *v1.Pod, requests preemption.Resources, classes *PriorityClasses) (*preemption.Pod, error) {
-	return podOf(p, classes, requests, nil)
+	return podOf(preemption.ReleaseNewest, p, classes, requests, nil)
 }
 
 // podOf converts a pod with the requests given, unless something is wrong.
-func podOf(p *v1.Pod, classes *PriorityClasses, needs preemption.Resources, more field.ErrorList) (*preemption.Pod, error) {
+func podOf(release preemption.Release, p *v1.Pod, classes *PriorityClasses, needs preemption.Resources, more field.ErrorList) (*preemption.Pod, error) {
 	priority, policy, wrong := classes.resolve(claim{
 		path:     field.NewPath("spec"),
 		class:    p.Spec.PriorityClassName,
@@ -37,7 +50,8 @@ func podOf(p *v1.Pod, classes *PriorityClasses, needs preemption.Resources, more
 		policy:   p.Spec.PreemptionPolicy,
 		admitted: admitted(p) || p.Spec.NodeName != "",
 	})
-	if wrong = append(wrong, more...); len(wrong) > 0 {
+	constraints, invalid := constraints(p)
+	if wrong = slices.Concat(wrong, more, invalid); len(wrong) > 0 {
 		return nil, objectError("Pod", p, wrong)
 	}
 	out := &preemption.Pod{
@@ -47,7 +61,8 @@ func podOf(p *v1.Pod, classes *PriorityClasses, needs preemption.Resources, more
 		Labels:        p.Labels,
 		Priority:      priority,
 		Requests:      needs,
-		HostPorts:     hostPorts(p),
+		HostPorts:     hostPorts(p, release),
+		Constraints:   constraints,
 		NodeSelector:  p.Spec.NodeSelector,
 		Tolerations:   tolerations(p.Spec.Tolerations),
 		NodeName:      p.Spec.NodeName,
@@ -86,7 +101,7 @@ func Finished(p *v1.Pod) bool {
 
 // hostPorts are those of the containers that run all the time: sidecars and
 // ordinary ones.
-func hostPorts(p *v1.Pod) []preemption.HostPort {
+func hostPorts(p *v1.Pod, release preemption.Release) []preemption.HostPort {
 	var ports []preemption.HostPort
 	claim := func(c *v1.Container) {
 		for _, port := range c.Ports {
@@ -97,7 +112,7 @@ func hostPorts(p *v1.Pod) []preemption.HostPort {
 	}
 	for i := range p.Spec.InitContainers {
 		c := &p.Spec.InitContainers[i]
-		if c.RestartPolicy != nil && *c.RestartPolicy == v1.ContainerRestartPolicyAlways {
+		if sidecar(c) && !release.Before(preemption.Release133) {
 			claim(c)
 		}
 	}

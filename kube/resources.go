@@ -8,7 +8,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	helpers "k8s.io/component-helpers/resource"
 
 	"example.com/preemption"
 )
@@ -16,15 +15,11 @@ import (
 // requests returns what the pod needs on its node, as kube-scheduler counts it.
 // A pod on a node counts what its resize in progress may still take; one that
 // is not counts its spec.
-func requests(p *v1.Pod) (preemption.Resources, field.ErrorList) {
+func requests(p *v1.Pod, release preemption.Release) (preemption.Resources, field.ErrorList) {
 	if wrong := checkRequests(p); len(wrong) > 0 {
 		return nil, wrong
 	}
-	onNode := p.Spec.NodeName != ""
-	return amounts(helpers.PodRequests(p, helpers.PodResourcesOptions{
-		UseStatusResources: onNode,
-		InPlacePodLevelResourcesVerticalScalingEnabled: onNode,
-	}), func() *field.Path { return field.NewPath("spec") })
+	return amounts(sumRequests(p, release), func() *field.Path { return field.NewPath("spec") })
 }
 
 // checkRequests looks at every amount that goes into the sum, so that an error

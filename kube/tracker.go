@@ -20,7 +20,7 @@ import (
 )
 
 // A Tracker keeps a cluster up to date. It is an event handler for informers of
-// nodes, pods, disruption budgets, priority classes, pod groups and composite ones
+// nodes, pods, namespaces, PDBs, priority classes, pod groups and composite ones
 // (client-go's cache.ResourceEventHandler), whichever of them there are, and takes
 // their events in whatever order they come: a pod may come before its node, and a
 // node may go before its pods, which then count again once it is back.
@@ -145,7 +145,7 @@ func (t *Tracker) bind(k key, o metav1.Object) {
 // identify tells which object it is. What no cluster is made of is wrong.
 func (t *Tracker) identify(object any) (metav1.Object, key, bool) {
 	switch o := object.(type) {
-	case *v1.Node, *v1.Pod, *policyv1.PodDisruptionBudget, *schedulingv1.PriorityClass, *schedulingv1beta1.PodGroup, *schedulingv1alpha3.CompositePodGroup:
+	case *v1.Node, *v1.Pod, *v1.Namespace, *policyv1.PodDisruptionBudget, *schedulingv1.PriorityClass, *schedulingv1beta1.PodGroup, *schedulingv1alpha3.CompositePodGroup:
 		if !reflect.ValueOf(o).IsNil() {
 			m := o.(metav1.Object)
 			return m, key{reflect.TypeOf(o), m.GetNamespace(), m.GetName()}, true
@@ -228,6 +228,12 @@ func (t *Tracker) sync(k key) {
 		err = t.syncNode(k)
 	case reflect.TypeFor[*v1.Pod]():
 		err = t.syncPod(k)
+	case reflect.TypeFor[*v1.Namespace]():
+		if o, ok := t.objects[k].(*v1.Namespace); ok {
+			err = c.SetNamespace(Namespace(o))
+		} else {
+			err = c.RemoveNamespace(k.name)
+		}
 	case reflect.TypeFor[*policyv1.PodDisruptionBudget]():
 		if o, ok := t.objects[k].(*policyv1.PodDisruptionBudget); ok {
 			err = c.SetBudget(DisruptionBudget(o))
@@ -288,7 +294,7 @@ func (t *Tracker) syncPod(k key) error {
 	var p *preemption.Pod
 	var err error
 	if o, ok := t.objects[k].(*v1.Pod); ok && !Finished(o) && (o.Spec.NodeName == "" || t.objects[nodeKey(o.Spec.NodeName)] != nil) {
-		p, err = Pod(o, t.classes)
+		p, err = PodForRelease(c.Release(), o, t.classes)
 	}
 	if known != nil && p != nil && known.UID == p.UID && c.UpdatePod(p) == nil {
 		return nil

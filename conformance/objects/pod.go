@@ -68,6 +68,7 @@ func Pod(p *golden.Pod) *v1.Pod {
 			Effect:   v1.TaintEffect(t.Effect),
 		})
 	}
+	constrain(&pod.Spec, p)
 	terminate(pod, p.Terminating)
 	return pod
 }

@@ -17,7 +17,7 @@ import (
 // Differential holds the library against the judge of a release on n generated
 // cases, by every path through the library, and fails the test where the two
 // answer differently. Each mismatch is shrunk and printed: as a scenario file,
-// or as a golden case if the preemptor is a group, which scenarios do not have.
+// or as a golden case if the preemptor is a group or pods have constraints.
 //
 // Cases without an answer to compare with are set apart and counted.
 func Differential(t *testing.T, release string, judge Judge, n int) {
@@ -120,7 +120,7 @@ func (d *differential) report(c golden.Case, diff string) string {
 		return fmt.Sprintf("%s: a mismatch:\n%s\nand now the judge fails: %v", c.Name, diff, err)
 	}
 	diff = d.diff(&small, want)
-	if len(small.Gang) > 0 {
+	if len(small.Gang) > 0 || small.HasConstraints() {
 		small.Want = map[string]golden.Answer{d.release: want}
 		var line strings.Builder
 		if err := golden.Write(&line, []golden.Case{small}); err != nil {

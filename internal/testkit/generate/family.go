@@ -45,6 +45,10 @@ type shape struct {
 	unlike     float64 // a member has a priority other than its group's
 	gang       span    // members of the preempting group
 
+	nodeAffinity float64 // the preemptor has one
+	podAffinity  float64 // scales the chances of pod affinity and anti-affinity
+	spread       float64 // scales the chance of each spread constraint
+
 	window bool // the dry run samples nodes
 	starts starts
 }
@@ -140,6 +144,24 @@ var families = []family{
 	{name: "mixedgroups", shape: with(func(s *shape) {
 		mix(s)
 		s.groups, s.composites, s.chains, s.strays = span{1, 4}, span{0, 4}, 0.6, 0.1
+	})},
+	{name: "nodeaffinity", shape: with(func(s *shape) {
+		s.nodeAffinity, s.taints, s.selector, s.cordoned, s.own, s.terminating = 1, 0.2, 0.1, 0.1, 0.3, 0.1
+	})},
+	{name: "podaffinity", weight: 2, shape: with(func(s *shape) {
+		s.podAffinity, s.namespaces, s.nominated, s.roomy, s.terminating = 1, 0.2, 0.3, 0.3, 0.05
+	})},
+	{name: "spread", weight: 2, shape: with(func(s *shape) {
+		s.spread, s.nodeAffinity, s.taints, s.namespaces, s.nodes = 1, 0.2, 0.15, 0.1, span{2, 6}
+		s.nominated, s.roomy, s.terminating = 0.3, 0.3, 0.15
+	})},
+	{name: "constraints", shape: with(func(s *shape) {
+		mix(s)
+		s.nodeAffinity, s.podAffinity, s.spread, s.roomy = 0.2, 0.5, 0.5, 0.2
+	})},
+	{name: "constrainedgroups", weight: 2, shape: with(func(s *shape) {
+		s.groups, s.nodes, s.nominated, s.roomy = span{1, 2}, span{2, 4}, 0.1, 0.3
+		s.podAffinity, s.spread = 0.8, 0.8
 	})},
 	{name: "ownpriority", releases: []string{golden.Release137}, shape: with(func(s *shape) {
 		s.groups, s.composites, s.chains, s.strays = span{1, 4}, span{0, 4}, 0.6, 0.1

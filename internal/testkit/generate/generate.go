@@ -83,6 +83,7 @@ func (g *generator) generate() {
 	g.makeGang()
 	g.setStarts()
 	g.setUIDs()
+	g.constrain()
 	if g.shape.window {
 		g.c.Sampling = &golden.Sampling{
 			Offset: g.rng.IntN(len(g.c.Nodes)),

@@ -1,5 +1,7 @@
 package golden
 
+import "slices"
+
 // A Namespace has the labels that namespace selectors test.
 type Namespace struct {
 	Name   string            `json:"name"`
@@ -56,3 +58,9 @@ type SpreadConstraint struct {
 
 // DoNotSchedule is the value of [SpreadConstraint.WhenUnsatisfiable] that makes it a filter.
 const DoNotSchedule = "DoNotSchedule"
+
+// HasConstraints reports whether a pod of the case has affinity or topology spread.
+func (c *Case) HasConstraints() bool {
+	constrained := func(p Pod) bool { return p.Affinity != nil || len(p.Spread) > 0 }
+	return constrained(c.Preemptor) || slices.ContainsFunc(c.Pods, constrained)
+}

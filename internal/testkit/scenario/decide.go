@@ -25,7 +25,7 @@ func (w *world) commit(b *Block) (string, error) {
 	}
 	preemptor := w.preemptor(b.directive.fields())
 	texts := map[string]bool{}
-	for _, r := range releases {
+	for _, r := range usual {
 		c := w.clusters[r]
 		result, err := w.settings.build(c, newRecorder(), 1).Preempt(context.Background(), c, preemptor)
 		if err == nil {
@@ -40,6 +40,11 @@ func (w *world) commit(b *Block) (string, error) {
 		return text + "\n" + Disagreement + " release: what they decide cannot be carried out as one", nil
 	}
 	w.model = modelOf(w.clusters[newest])
+	for _, r := range releases[:len(releases)-len(usual)] { // the older ones follow
+		if w.clusters[r], err = preemption.NewCluster(w.model.state(r)); err != nil {
+			return "", err
+		}
+	}
 	if wrong := w.checkFresh(); wrong != "" {
 		text += "\n" + wrong
 	}

@@ -32,22 +32,29 @@
 //	    terminating=preemption|other nominated=NODE policy=never selector=KEY=VALUE
 //	    owner=KIND/NAME
 //	    toleration=(key=K op=Exists value=V effect=NoSchedule)
+//	    node-affinity=(expr=(gen Gt 2) field=(metadata.name In n1))
+//	    pod-affinity=(TERM) anti-affinity=(TERM)
+//	    topology-spread=(topology=zone max-skew=1 min-domains=2 label-keys=K,K
+//	        affinity-policy=Ignore taints-policy=Honor SELECTOR)
+//	namespace NAME team=a
 //	pdb NAME allowed=1 disrupted=a,b app=web expr=(KEY In V,V) selector=empty|none
 //	group NAME prio=10 mode=all|single parent=COMPOSITE
 //	composite NAME prio=10 mode=all|single parent=COMPOSITE
 //
 // A node takes 110 pods unless it says otherwise; pods=unset leaves it unsaid. A
 // pod without a start has not started, one without a uid has its name for one.
+// A SELECTOR is written as in a pdb. A TERM is topology=zone namespaces=a,b
+// namespace-selector=(SELECTOR) SELECTOR. Each constraint may be repeated.
 //
 // # Directives
 //
-// Those that ask a question take release=1.36,1.38. Without it they ask every
-// release, and show the answers apart only where they differ. H stands for the
+// Those that ask a question take release=1.36,1.38. Without it they ask 1.36
+// to 1.38, and show the answers apart only where they differ. H stands for the
 // name of a pod of the cluster, or for the words of a pod that is not there.
 //
 //	cluster                the objects to start from, and the default evaluator;
 //	                       prints what is wrong with them
-//	update                 add|update node|pod …, set group|composite|pdb …,
+//	update                 add|update node|pod …, set group|composite|pdb|namespace …,
 //	                       remove KIND NAME, nominate POD NODE; prints errors
 //	state                  the pods on each node and nominated to it
 //	warnings               Cluster.Warnings

@@ -32,7 +32,7 @@ var planners = map[string]bool{"given": false, "best": true}
 func (w *world) gang(b *Block) (string, error) {
 	f := b.directive.fields()
 	chosen := f.releases()
-	if len(chosen) == len(releases) {
+	if slices.Equal(chosen, usual) {
 		chosen = chosen[1:] // 1.36 has no answer to gangs
 	}
 	q := gangQuestion{

@@ -14,6 +14,7 @@ type model struct {
 	groups     []*preemption.PodGroup
 	composites []*preemption.CompositePodGroup
 	budgets    []*preemption.PodDisruptionBudget
+	namespaces []*preemption.Namespace
 	// own is the nominated node that a pod itself names, by namespace and name,
 	// where a nomination has had the last word since.
 	own map[string]string
@@ -22,7 +23,7 @@ type model struct {
 // modelOf reads the lists off a cluster.
 func modelOf(c *preemption.Cluster) model {
 	s := c.State()
-	m := model{nodes: s.Nodes, pods: s.Pods, groups: s.PodGroups, composites: s.CompositePodGroups, budgets: s.DisruptionBudgets}
+	m := model{nodes: s.Nodes, pods: s.Pods, groups: s.PodGroups, composites: s.CompositePodGroups, budgets: s.DisruptionBudgets, namespaces: s.Namespaces}
 	for _, p := range m.pods {
 		if known := c.Pod(p.Namespace, p.Name); known != p {
 			m.setOwn(p, known.NominatedNode)
@@ -56,7 +57,7 @@ func nominated(p *preemption.Pod, node string) *preemption.Pod {
 func (m *model) state(r preemption.Release) preemption.ClusterState {
 	return preemption.ClusterState{
 		Release: r, Nodes: m.nodes, Pods: m.pods,
-		PodGroups: m.groups, CompositePodGroups: m.composites, DisruptionBudgets: m.budgets,
+		PodGroups: m.groups, CompositePodGroups: m.composites, DisruptionBudgets: m.budgets, Namespaces: m.namespaces,
 	}
 }
 
@@ -80,6 +81,10 @@ func (m *model) add(l *line) (known bool, err error) {
 	case "composite":
 		g, err := l.composite()
 		m.composites = append(m.composites, g)
+		return true, err
+	case "namespace":
+		n, err := l.namespace()
+		m.namespaces = append(m.namespaces, n)
 		return true, err
 	case "pdb":
 		b, err := l.budget()

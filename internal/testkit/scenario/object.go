@@ -144,6 +144,7 @@ func (f *fields) pod() *preemption.Pod {
 	for _, s := range f.all("toleration") {
 		p.Tolerations = append(p.Tolerations, f.toleration(s))
 	}
+	p.Constraints = f.constraints()
 	p.Requests = preemption.Resources{}
 	p.Labels = f.resourcesAndLabels(p.Requests)
 	return p
@@ -203,19 +204,7 @@ func (l *line) budget() (*preemption.PodDisruptionBudget, error) {
 // labelSelector takes all that is left: labels that must match, expr=(KEY
 // OPERATOR VALUE,…), or selector=empty or none.
 func (f *fields) labelSelector() *preemption.Selector {
-	s := &preemption.Selector{}
-	for _, e := range f.all("expr") {
-		words := strings.Fields(e)
-		if len(words) < 2 || len(words) > 3 {
-			f.fail("expr=(%s): want (KEY OPERATOR) or (KEY OPERATOR VALUE,VALUE)", e)
-			continue
-		}
-		r := preemption.Requirement{Key: words[0], Operator: preemption.SelectorOperator(words[1])}
-		if len(words) == 3 {
-			r.Values = strings.Split(words[2], ",")
-		}
-		s.MatchExpressions = append(s.MatchExpressions, r)
-	}
+	s := &preemption.Selector{MatchExpressions: f.requirements("expr")}
 	special, isSpecial := f.take("selector")
 	for _, a := range f.rest() {
 		if s.MatchLabels == nil {

@@ -126,6 +126,14 @@ func (l *line) place(object *line) (change, error) {
 			func(c *preemption.Cluster) error { return c.UpdatePod(p) },
 			func(m *model) { m.updatePod(p) },
 		}, nil
+	case l.verb == "set" && object.verb == "namespace":
+		n := one.namespaces[0]
+		return change{
+			func(c *preemption.Cluster) error { return c.SetNamespace(n) },
+			func(m *model) {
+				m.namespaces = put(m.namespaces, n, func(o *preemption.Namespace) bool { return o.Name == n.Name })
+			},
+		}, nil
 	case l.verb == "set" && object.verb == "group":
 		g := one.groups[0]
 		return change{

@@ -8,9 +8,11 @@ import (
 	"example.com/preemption"
 )
 
-// releases are those that every question is put to, the oldest first.
+// releases each have a cluster, the oldest first. A question that names none is put to
+// the usual ones: the format fixes them, as the expected output depends on them.
 var (
 	releases = preemption.Releases()
+	usual    = []preemption.Release{preemption.Release136, preemption.Release137, preemption.Release138}
 	newest   = releases[len(releases)-1]
 )
 
@@ -155,11 +157,11 @@ func (w *world) warnings(b *Block) (string, error) {
 	}), nil
 }
 
-// releases takes release=1.36,1.38; absent, it is all of them.
+// releases takes release=1.36,1.38; absent, it is the usual ones.
 func (f *fields) releases() []preemption.Release {
 	s, ok := f.take("release")
 	if !ok {
-		return releases
+		return usual
 	}
 	var chosen []preemption.Release
 	for name := range strings.SplitSeq(s, ",") {

@@ -1,0 +1,1 @@
+../../_judge/production_test.go

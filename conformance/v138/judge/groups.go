@@ -1,0 +1,1 @@
+../../_judge/groups.go
