@@ -27,6 +27,21 @@ func (o overlay) NominatedTo(node string) []*preemption.Pod {
 	return slices.DeleteFunc(slices.Clone(o.View.NominatedTo(node)), func(p *preemption.Pod) bool { return o.bound[p] })
 }
 
+// Release and NamespaceLabels pass on what the view knows.
+func (o overlay) Release() preemption.Release {
+	if v, ok := o.View.(preemption.ReleaseView); ok {
+		return v.Release()
+	}
+	return preemption.ReleaseNewest
+}
+
+func (o overlay) NamespaceLabels() map[string]map[string]string {
+	if v, ok := o.View.(preemption.NamespaceView); ok {
+		return v.NamespaceLabels()
+	}
+	return nil
+}
+
 // viewAfter returns the cluster as it would be after the steps. Pods that stay
 // keep their place; a guest is shown as a pod that is bound to the node, and is
 // not nominated any more.

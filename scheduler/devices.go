@@ -44,7 +44,7 @@ func newDevices(o *Objects, informers informers.SharedInformerFactory, release p
 	for _, slice := range o.ResourceSlices {
 		d.slices = append(d.slices, tainted(slice, o.DeviceTaintRules))
 	}
-	if release.String() < "1.36" {
+	if release.Before(preemption.Release136) {
 		return d
 	}
 	for _, class := range o.DeviceClasses {

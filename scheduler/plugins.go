@@ -29,21 +29,22 @@ const (
 var supported = map[string]concern{
 	names.NodeName:             concernNode,
 	names.NodeUnschedulable:    concernNode,
-	names.TaintToleration:      concernNode,
 	names.NodeAffinity:         concernNode,
 	names.VolumeRestrictions:   concernVolumes,
 	names.NodeVolumeLimits:     concernVolumes,
 	names.VolumeBinding:        concernVolumes | concernNode,
 	names.VolumeZone:           concernVolumes | concernNode,
-	names.PodTopologySpread:    0,
 	names.InterPodAffinity:     0,
 	names.NodeDeclaredFeatures: concernNode,
 }
 
-// builtin are the plugins that filters of the library stand in for.
+// builtin are the plugins that filters of the library stand in for. Their answers
+// depend on the cluster's release, which upstream's code cannot follow.
 var builtin = map[string]func() preemption.Filter{
-	names.NodePorts:        preemption.NodePorts,
-	names.NodeResourcesFit: preemption.NodeResources,
+	names.TaintToleration:   preemption.TaintToleration,
+	names.PodTopologySpread: preemption.PodTopologySpread,
+	names.NodePorts:         preemption.NodePorts,
+	names.NodeResourcesFit:  preemption.NodeResources,
 }
 
 // A pluginKind is a plugin that can be put together for one decision.

@@ -57,7 +57,7 @@ func NewProfile(objects Objects, options ProfileOptions) (*Profile, error) {
 	p.upstream = &Scheduler{informers: informers, devices: p.devices, concerns: p.concerns}
 	for _, name := range []string{
 		names.VolumeRestrictions, names.NodeVolumeLimits, names.VolumeBinding, names.VolumeZone,
-		names.NodeAffinity, names.PodTopologySpread, names.InterPodAffinity, names.DynamicResources, names.NodeDeclaredFeatures,
+		names.NodeAffinity, names.PodTopologySpread, names.DynamicResources, names.NodeDeclaredFeatures,
 	} {
 		if p.filtersWith(name) {
 			kind := kindOf(options.Config, name)
@@ -108,7 +108,7 @@ func (p *Profile) Filters() []preemption.Filter {
 	filters := []preemption.Filter{preFilter{p.upstream}}
 	for _, f := range preemption.DefaultFilters() {
 		if i := slices.IndexFunc(last, func(x preemption.Filter) bool { return x.Name() == f.Name() }); i >= 0 {
-			f = last[i]
+			filters = append(filters, last[i]) // for what the profile adds to the pod's constraints
 			last = slices.Delete(last, i, i+1)
 		}
 		if p.filtersWith(f.Name()) {
@@ -129,13 +129,17 @@ func (p *Profile) Rejection(pod *preemption.Pod, view preemption.View) (preempti
 // concerns reports whether an upstream plugin has to look at a pod.
 func (p *Profile) concerns(kind pluginKind, pod *v1.Pod) bool {
 	switch kind.name {
-	case names.NodeAffinity, names.PodTopologySpread, names.InterPodAffinity:
-		return true
+	case names.NodeAffinity:
+		args, _ := kind.args.(*config.NodeAffinityArgs)
+		return args != nil && args.AddedAffinity != nil
+	case names.PodTopologySpread:
+		args, _ := kind.args.(*config.PodTopologySpreadArgs)
+		return args != nil && len(args.DefaultConstraints) > 0 && len(pod.Spec.TopologySpreadConstraints) == 0
 	case names.DynamicResources:
 		return p.KnowsDevices(pod) && (len(pod.Spec.ResourceClaims) > 0 || p.devices.backs(pod))
 	case names.NodeDeclaredFeatures:
 		_, status := p.features.FilterPlugin.(fwk.PreFilterPlugin).PreFilter(silent, framework.NewCycleState(), pod, nil)
-		return !status.IsSkip() && p.options.Release.String() >= "1.36"
+		return !status.IsSkip() && !p.options.Release.Before(preemption.Release136)
 	}
 	return p.KnowsVolumes(pod) && slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool {
 		return v.Projected == nil && v.ConfigMap == nil && v.Secret == nil && v.EmptyDir == nil && v.DownwardAPI == nil && v.HostPath == nil

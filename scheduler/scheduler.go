@@ -43,8 +43,8 @@ func New(objects Objects) (*Scheduler, error) {
 }
 
 // Filters returns the plugins as filters, in the scheduler's order, with the
-// library's own filters for resources and ports in their places. The first of
-// them stands for the scheduler's PreFilter: it refuses the nodes that plugins
+// library's own filters for taints, ports, resources and spread in their places. The
+// first of them stands for the scheduler's PreFilter: it refuses the nodes that plugins
 // rule out before looking at any.
 func (s *Scheduler) Filters() []preemption.Filter {
 	filters := []preemption.Filter{preFilter{s}}

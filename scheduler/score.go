@@ -61,7 +61,7 @@ func (p *Profile) Best(view preemption.View, pod *preemption.Pod, feasible []*pr
 			return nil, fmt.Errorf("scoring pod %s with %s: %w", pod, s.name, status.AsError())
 		}
 		for i := range scores {
-			if s.name == names.NodeResourcesBalancedAllocation && p.options.Release.String() < "1.36" {
+			if s.name == names.NodeResourcesBalancedAllocation && p.options.Release.Before(preemption.Release136) {
 				scores[i].Score = balanceWith(pod, infos[i])
 			}
 			totals[i] += s.weight * scores[i].Score

@@ -41,6 +41,9 @@ func (t *task) backOff() time.Duration {
 // enqueue makes a new pod pending.
 func (s *Simulation) enqueue(l *life) {
 	l.history.wait(s.now)
+	if c := l.pod.Constraints; c != nil && len(c.PodAffinity)+len(c.TopologySpread) > 0 {
+		s.needNeighbours = true
+	}
 	l.node = s.nominationOf(l.pod)
 	s.sum += l.fingerprint()
 	if l.gang != nil {

@@ -56,14 +56,6 @@ func (f *fields) spread() preemption.TopologySpreadConstraint {
 	return c
 }
 
-// list takes a value of names with commas between them.
-func (f *fields) list(key string) []string {
-	if s, ok := f.take(key); ok {
-		return strings.Split(s, ",")
-	}
-	return nil
-}
-
 // requirements takes every key=(KEY OPERATOR VALUE,…).
 func (f *fields) requirements(key string) []preemption.Requirement {
 	var list []preemption.Requirement

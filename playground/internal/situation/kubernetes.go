@@ -37,20 +37,23 @@ type (
 		Controller bool   `json:"controller,omitempty"`
 	}
 	spec struct {
-		Unschedulable                 bool              `json:"unschedulable,omitempty"`
-		NodeName                      string            `json:"nodeName,omitempty"`
-		Priority                      *int32            `json:"priority,omitempty"`
-		PriorityClassName             string            `json:"priorityClassName,omitempty"`
-		PreemptionPolicy              string            `json:"preemptionPolicy,omitempty"`
-		NodeSelector                  map[string]string `json:"nodeSelector,omitempty"`
-		TerminationGracePeriodSeconds *int64            `json:"terminationGracePeriodSeconds,omitempty"`
-		Containers                    []container       `json:"containers,omitempty"`
-		InitContainers                []container       `json:"initContainers,omitempty"`
-		Overhead                      resources         `json:"overhead,omitempty"`
-		Selector                      *selector         `json:"selector,omitempty"`
-		MinAvailable                  any               `json:"minAvailable,omitempty"`
-		MaxUnavailable                any               `json:"maxUnavailable,omitempty"`
-		SchedulingGroup               *schedulingGroup  `json:"schedulingGroup,omitempty"`
+		Unschedulable                 bool               `json:"unschedulable,omitempty"`
+		NodeName                      string             `json:"nodeName,omitempty"`
+		Priority                      *int32             `json:"priority,omitempty"`
+		PriorityClassName             string             `json:"priorityClassName,omitempty"`
+		PreemptionPolicy              string             `json:"preemptionPolicy,omitempty"`
+		NodeSelector                  map[string]string  `json:"nodeSelector,omitempty"`
+		TerminationGracePeriodSeconds *int64             `json:"terminationGracePeriodSeconds,omitempty"`
+		Containers                    []container        `json:"containers,omitempty"`
+		InitContainers                []container        `json:"initContainers,omitempty"`
+		Overhead                      resources          `json:"overhead,omitempty"`
+		Selector                      *selector          `json:"selector,omitempty"`
+		MinAvailable                  any                `json:"minAvailable,omitempty"`
+		MaxUnavailable                any                `json:"maxUnavailable,omitempty"`
+		SchedulingGroup               *schedulingGroup   `json:"schedulingGroup,omitempty"`
+		Affinity                      affinity           `json:"affinity,omitzero"`
+		Spread                        []spreadConstraint `json:"topologySpreadConstraints,omitempty"`
+		Taints                        []taint            `json:"taints,omitempty"`
 	}
 	schedulingGroup struct {
 		PodGroupName string `json:"podGroupName"`
@@ -62,6 +65,7 @@ type (
 	container struct {
 		Name          string `json:"name"`
 		RestartPolicy string `json:"restartPolicy,omitempty"`
+		Ports         []port `json:"ports,omitempty"`
 		Resources     struct {
 			Requests resources `json:"requests,omitempty"`
 		} `json:"resources"`
@@ -152,6 +156,7 @@ func (in *importer) node(o *object) {
 			in.note("resource %s is left out", name)
 		}
 	}
+	in.noteLeftOut(&o.Spec)
 	in.situation.Nodes = append(in.situation.Nodes, Node{
 		Name: o.Metadata.Name, CPU: r.cpu, Memory: r.memory, GPU: r.gpu, Pods: r.pods,
 		Cordoned: o.Spec.Unschedulable, Labels: o.Metadata.Labels,
@@ -170,6 +175,7 @@ func (in *importer) pod(o *object) {
 	for _, name := range other {
 		in.note("resource %s is left out", name)
 	}
+	in.noteLeftOut(&o.Spec)
 	p := Pod{
 		Name: in.name(o), Node: o.Spec.NodeName, CPU: r.cpu, Memory: r.memory, GPU: r.gpu,
 		Labels: o.Metadata.Labels, NodeSelector: o.Spec.NodeSelector, Never: o.Spec.PreemptionPolicy == "Never",

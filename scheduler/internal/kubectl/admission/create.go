@@ -22,7 +22,7 @@ func (a *admission) podResources() error {
 	if a.pod.Spec.Resources == nil {
 		return nil
 	}
-	if a.release.String() < "1.34" {
+	if a.release.Before(preemption.Release134) {
 		a.pod.Spec.Resources = nil
 		a.note("pod-level resources are ignored, as Kubernetes %v does by default", a.release)
 		return nil
@@ -54,7 +54,7 @@ func (a *admission) labelKeys() error {
 		merge(t.LabelSelector, t.MatchLabelKeys, metav1.LabelSelectorOpIn)
 		merge(t.LabelSelector, t.MismatchLabelKeys, metav1.LabelSelectorOpNotIn)
 	}
-	if a.release.String() >= "1.34" {
+	if !a.release.Before(preemption.Release134) {
 		for _, c := range a.pod.Spec.TopologySpreadConstraints {
 			merge(c.LabelSelector, c.MatchLabelKeys, metav1.LabelSelectorOpIn)
 		}

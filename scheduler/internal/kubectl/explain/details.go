@@ -27,10 +27,16 @@ func details(s *situation.Situation, r *Report) (map[string]string, error) {
 		case n.Filter.Fits():
 		case held[n.Node] != "":
 			m[n.Node.Name] = held[n.Node]
-		case n.Filter.Filter == "TaintToleration":
+		case n.Filter.Filter == "TaintToleration" && !strings.Contains(n.Filter.Message(), "{"): // up to 1.33 it is named
 			if t := untolerated(r.Pod, n.Node); t != "" {
 				m[n.Node.Name] = "taint " + t
 			}
+		case len(n.Removed) > 0 && n.Candidate == nil: // the status is that of the dry run
+			if cause := n.Cause.String(); cause != "" {
+				m[n.Node.Name] = cause
+			}
+		case n.FilterCause.Kind != preemption.CauseNone:
+			m[n.Node.Name] = n.FilterCause.String()
 		}
 	}
 	if len(m) == 0 {

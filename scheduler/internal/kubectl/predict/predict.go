@@ -46,7 +46,7 @@ func newModel(s *situation.Situation, held func(*preemption.Pod) bool) (*Model, 
 	m := &Model{Ledger: ledger, situation: s, held: held, lost: map[string]bool{}}
 	m.World = simulate.World{
 		Cluster: s.Cluster, Now: s.Now.Truncate(time.Second), Policy: simulate.Policy{Evaluator: s.Evaluator}, Condition: m.condition,
-		Lag: true, SkipBackOff: s.State.Release.String() >= "1.33",
+		Lag: true, SkipBackOff: !s.State.Release.Before(preemption.Release133),
 		QueueOrder: func(a, b *preemption.Pod) int {
 			return kube.PodOf(a).CreationTimestamp.Compare(kube.PodOf(b).CreationTimestamp.Time)
 		},

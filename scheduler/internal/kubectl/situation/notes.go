@@ -26,11 +26,11 @@ func (s *Situation) notes() []string {
 	if s.Manifest != nil {
 		notes = append(notes, s.Manifest.Warnings()...)
 	}
-	if i := slices.IndexFunc(c.Cluster.Pods, DeferredResize); i >= 0 && s.State.Release.String() >= "1.37" {
+	if i := slices.IndexFunc(c.Cluster.Pods, DeferredResize); i >= 0 && !s.State.Release.Before(preemption.Release137) {
 		p := c.Cluster.Pods[i]
 		note("deferred resizes, such as that of %s/%s, may evict pods (alpha in 1.37, on by default in 1.38): that is not modelled", p.Namespace, p.Name)
 	}
-	if s.devicesKnown && s.State.Release.String() >= "1.38" {
+	if s.devicesKnown && !s.State.Release.Before(preemption.Release138) {
 		note("cpu and memory that devices take from their nodes (1.38) are not modelled")
 	}
 	if s.devicesKnown && slices.ContainsFunc(c.Cluster.Pods, func(p *v1.Pod) bool { return p.Spec.NodeName != "" && !kube.Finished(p) && !s.Plugins.KnowsDevices(p) }) {
@@ -49,7 +49,7 @@ func (s *Situation) notes() []string {
 		note("no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected")
 	}
 	if len(c.Plugins.Namespaces) == 0 && s.selectsNamespaces {
-		note("no Namespaces in the input: affinity terms that select namespaces by label select none")
+		note("no Namespaces in the input: affinity terms that select namespaces see no label but their names")
 	}
 	known := make(map[string]bool, len(c.Cluster.Nodes))
 	for _, n := range c.Cluster.Nodes {
@@ -108,7 +108,7 @@ func (l *Ledger) Ignored(pod *preemption.Pod) (notes []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(pod.Requests)) {
 		offers := func(n *preemption.Node) bool { return n.Allocatable[name] > 0 }
-		if strings.Contains(name, "/") && !s.devicesKnown && s.State.Release.String() >= "1.36" && !slices.ContainsFunc(s.State.Nodes, offers) {
+		if strings.Contains(name, "/") && !s.devicesKnown && !s.State.Release.Before(preemption.Release136) && !slices.ContainsFunc(s.State.Nodes, offers) {
 			notes = append(notes, "no node offers "+name+", and the input lacks the DeviceClasses and ResourceSlices that might")
 		}
 	}

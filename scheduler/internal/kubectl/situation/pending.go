@@ -28,7 +28,7 @@ func (s *Situation) NotTried(pod *preemption.Pod) string {
 			names = append(names, g.Name)
 		}
 		return "it has scheduling gates: " + strings.Join(names, ", ")
-	case pod.Group != "" && s.State.Release.String() >= "1.37" && dump.Find(s.Contents.Cluster.PodGroups, p.Namespace, pod.Group) == nil:
+	case pod.Group != "" && !s.State.Release.Before(preemption.Release137) && dump.Find(s.Contents.Cluster.PodGroups, p.Namespace, pod.Group) == nil:
 		return "it waits for its PodGroup " + pod.Group + ", which is not in the input"
 	case !s.Plugins.KnowsDevices(p) && (dump.Stored(p) || !s.canCreateClaims(p)):
 		return "it claims devices (spec.resourceClaims), and its ResourceClaims, the DeviceClasses or the ResourceSlices are not in the input"

@@ -11,6 +11,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -82,6 +83,7 @@ func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, 
 		objects: c.Plugins, planned: map[types.NamespacedName]*v1.PersistentVolumeClaim{},
 	}
 	s.State.Pods, s.aside = setAside(state.Pods)
+	s.State.Namespaces = namespaces(c)
 	s.selectsNamespaces = slices.ContainsFunc(c.Cluster.Pods, func(p *v1.Pod) bool { return dump.SelectsNamespaces(&p.Spec) })
 	s.devicesKnown = len(c.Plugins.DeviceClasses) > 0 && (c.Live || len(c.Plugins.ResourceSlices) > 0) && c.Require("resourceslices", "resourceclaims") == nil
 	if err := s.resetPlugins(); err != nil {
@@ -96,6 +98,26 @@ func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, 
 	s.applyConfig()
 	s.Notes = append(s.notes(), s.Notes...)
 	return s, nil
+}
+
+// namespaces converts those of the input. Without any, it assumes that each has only the
+// label that the API server gives it.
+func namespaces(c *dump.Contents) []*preemption.Namespace {
+	var list []*preemption.Namespace
+	for _, n := range c.Plugins.Namespaces {
+		list = append(list, kube.Namespace(n))
+	}
+	if len(list) > 0 {
+		return list
+	}
+	names := sets.New(v1.NamespaceDefault)
+	for _, p := range c.Cluster.Pods {
+		names.Insert(p.Namespace)
+	}
+	for _, name := range sets.List(names) {
+		list = append(list, &preemption.Namespace{Name: name, Labels: map[string]string{v1.LabelMetadataName: name}})
+	}
+	return list
 }
 
 // resetPlugins builds the plugins for the present objects.
@@ -128,7 +150,7 @@ func (s *Situation) During(d simulate.Decision, l *Ledger) *Situation {
 
 // convert counts a pod's requests as the cluster's release does.
 func (s *Situation) convert(p *v1.Pod) (*preemption.Pod, error) {
-	return kube.Pod(p, s.Classes)
+	return kube.PodForRelease(s.State.Release, p, s.Classes)
 }
 
 // passedOver names the kinds in the input that are of no use.

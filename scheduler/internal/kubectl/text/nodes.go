@@ -110,6 +110,8 @@ func (p *Printer) node(w *writer, n *preemption.NodeReport, details map[string]s
 			result = "goes: " + s.Status.Message()
 			if len(s.Shortfalls) > 0 {
 				result = "goes: " + shortfalls(s.Shortfalls)
+			} else if s.Cause.Kind != preemption.CauseNone {
+				result = "goes: " + s.Cause.String()
 			}
 		}
 		if slices.ContainsFunc(s.Victim.Pods, func(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating }) {

@@ -1,0 +1,91 @@
+package preemption_test
+
+import (
+	"errors"
+	"reflect"
+	"testing"
+
+	"example.com/preemption"
+)
+
+func antiAffinityTo(app string) preemption.PodAffinityTerm {
+	return preemption.PodAffinityTerm{TopologyKey: "zone", Selector: &preemption.Selector{MatchLabels: map[string]string{"app": app}}}
+}
+
+func TestCloneSharesNoConstraints(t *testing.T) {
+	build := func() *preemption.Pod {
+		term := antiAffinityTo("web")
+		term.Namespaces = []string{"a"}
+		return &preemption.Pod{Name: "p", Constraints: &preemption.Constraints{
+			NodeAffinity:    []preemption.NodeSelectorTerm{{MatchFields: []preemption.Requirement{{Values: []string{"n1"}}}}},
+			PodAntiAffinity: []preemption.PodAffinityTerm{term},
+			TopologySpread:  []preemption.TopologySpreadConstraint{{MatchLabelKeys: []string{"rev"}}},
+		}}
+	}
+	p := build()
+	c := p.Clone().Constraints
+	c.NodeAffinity[0].MatchFields[0].Values[0] = "changed"
+	c.PodAntiAffinity[0].Selector.MatchLabels["app"] = "changed"
+	c.PodAntiAffinity[0].Namespaces[0] = "changed"
+	c.TopologySpread[0].MatchLabelKeys[0] = "changed"
+	if !reflect.DeepEqual(p, build()) {
+		t.Errorf("changing a clone changed the pod: %+v", p.Constraints)
+	}
+}
+
+// bareView has the methods of View and no others.
+type bareView struct{ preemption.View }
+
+func TestNamespaceSelectorNeedsLabels(t *testing.T) {
+	term := antiAffinityTo("web")
+	term.NamespaceSelector = &preemption.Selector{MatchLabels: map[string]string{"team": "a"}}
+	selecting := &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
+	c, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes:      []*preemption.Node{{Name: "n"}},
+		Pods:       []*preemption.Pod{{Namespace: "a", Name: "guard", NodeName: "n", Constraints: selecting}},
+		Namespaces: []*preemption.Namespace{{Name: "a"}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for p, want := range map[*preemption.Pod]error{
+		{Name: "own-term", Constraints: selecting}:                    preemption.ErrNoNamespaces,
+		{Name: "repelled", Labels: map[string]string{"app": "web"}}:   preemption.ErrNoNamespaces,
+		{Name: "unconcerned", Labels: map[string]string{"app": "db"}}: nil,
+	} {
+		if _, err := preemption.InterPodAffinity().Prepare(p, bareView{c}); !errors.Is(err, want) {
+			t.Errorf("%s on a bare view: %v, want %v", p, err, want)
+		}
+		if _, err := preemption.InterPodAffinity().Prepare(p, c); err != nil {
+			t.Errorf("%s on the cluster: %v", p, err)
+		}
+	}
+}
+
+// Up to 1.34 the scheduler marks a victim that is already terminating, and then waits for it.
+func TestCommitMarksTerminatingVictims(t *testing.T) {
+	for release, want := range map[preemption.Release]preemption.Outcome{
+		preemption.Release134: preemption.OutcomeWaiting,
+		preemption.Release135: preemption.OutcomePreempt,
+	} {
+		c, err := preemption.NewCluster(preemption.ClusterState{
+			Release: release,
+			Nodes:   []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
+			Pods:    []*preemption.Pod{{Name: "leaving", NodeName: "n", Termination: preemption.TerminatingOther}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e, p := new(preemption.Evaluator), &preemption.Pod{Name: "urgent", Priority: 1}
+		r, err := e.Preempt(t.Context(), c, p)
+		if err == nil {
+			err = c.Commit(r)
+		}
+		if err == nil {
+			r, err = e.Preempt(t.Context(), c, p)
+		}
+		if err != nil || r.Outcome != want {
+			t.Errorf("%v: the second decision is %v, %v; want %v", release, r, err, want)
+		}
+	}
+}

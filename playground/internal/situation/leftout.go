@@ -1,0 +1,48 @@
+package situation
+
+import (
+	"encoding/json"
+	"slices"
+)
+
+// These fields of Kubernetes objects affect a decision, and the page has no place for them.
+type (
+	affinity struct {
+		Node    required `json:"nodeAffinity"`
+		Pod     required `json:"podAffinity"`
+		AntiPod required `json:"podAntiAffinity"`
+	}
+	required struct {
+		Terms json.RawMessage `json:"requiredDuringSchedulingIgnoredDuringExecution"`
+	}
+	spreadConstraint struct {
+		WhenUnsatisfiable string `json:"whenUnsatisfiable"`
+	}
+	taint struct {
+		Effect string `json:"effect"`
+	}
+	port struct {
+		HostPort int32 `json:"hostPort"`
+	}
+)
+
+func (r required) set() bool { return !slices.Contains([]string{"", "null", "[]"}, string(r.Terms)) }
+
+// noteLeftOut says which constraints of a pod or node the import drops.
+func (in *importer) noteLeftOut(s *spec) {
+	hostPort := func(c container) bool {
+		return slices.ContainsFunc(c.Ports, func(p port) bool { return p.HostPort > 0 })
+	}
+	for what, has := range map[string]bool{
+		"node affinity is":     s.Affinity.Node.set(),
+		"pod affinity is":      s.Affinity.Pod.set(),
+		"pod anti-affinity is": s.Affinity.AntiPod.set(),
+		"topology spread is":   slices.ContainsFunc(s.Spread, func(c spreadConstraint) bool { return c.WhenUnsatisfiable != "ScheduleAnyway" }),
+		"taints are":           slices.ContainsFunc(s.Taints, func(t taint) bool { return t.Effect != "PreferNoSchedule" }),
+		"host ports are":       slices.ContainsFunc(slices.Concat(s.Containers, s.InitContainers), hostPort),
+	} {
+		if has {
+			in.note("%s left out, so the decision may differ from the cluster's", what)
+		}
+	}
+}
