@@ -19,6 +19,7 @@ var sameVictims = cmp.Options{cmpopts.IgnoreUnexported(preemption.Victim{}), cmp
 // decide otherwise in one way: it does not see a failure on a node that it did not
 // have to ask about, so the node may be its answer, or there may be no error.
 func TestAgreementProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, _ := drawEvaluator(t, s)
@@ -182,6 +183,7 @@ func (flaky) Fits() (preemption.Status, error)               { return preemption
 // The composable functions, put together by hand, find on each node what the
 // evaluator finds.
 func TestComposedProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, w := drawEvaluator(t, s)
@@ -231,6 +233,7 @@ func TestComposedProperty(t *testing.T) {
 
 // Release.Victims finds the units of the twin, on every node.
 func TestVictimsProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		w := twin{ClusterState: s.state}
@@ -253,6 +256,7 @@ func TestVictimsProperty(t *testing.T) {
 // What is removed from a node are its units of lower priority that may be
 // evicted: those that Release.Victims finds are those that the cluster compiled.
 func TestRemovedProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, w := drawEvaluator(t, s)
@@ -278,6 +282,7 @@ func TestRemovedProperty(t *testing.T) {
 // The built-in filters obey the laws that preemptiontest checks, by themselves
 // and together; and so do functions, and the filters of these tests.
 func TestFilterLawsProperty(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("each check is hundreds of dry runs")
 	}

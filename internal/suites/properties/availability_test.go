@@ -11,6 +11,7 @@ import (
 
 // DisruptionsAllowed is the disruption controller's arithmetic, in big numbers.
 func TestAvailabilityProperty(t *testing.T) {
+	t.Parallel()
 	count := rapid.OneOf(rapid.IntRange(-1, 12), rapid.SampledFrom([]int{100, 101, 199, math.MaxInt32, math.MaxInt - 1, math.MaxInt}))
 	amount := func(t *rapid.T, label string) *preemption.Amount {
 		if !oneIn(t, 2, label) {

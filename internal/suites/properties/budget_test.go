@@ -11,6 +11,7 @@ import (
 // The violations of a candidate are those of its victims, counted among all that
 // were removed at first, the most important charged first.
 func TestViolationsProperty(t *testing.T) {
+	t.Parallel()
 	forEachCandidate(t, func(t *rapid.T, w twin, r *preemption.NodeReport) {
 		removed := mostImportantFirst(r.Removed)
 		want := 0
@@ -28,6 +29,7 @@ func TestViolationsProperty(t *testing.T) {
 // FilterVictimsWithPDBViolation keeps every victim, in order, and tells those
 // apart that a naive count does. The budgets it names are overdrawn ones.
 func TestBudgetsProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		w := twin{ClusterState: s.state, preemptor: s.preemptor}
@@ -82,6 +84,7 @@ func checkOverdrawn(t *rapid.T, w twin, sofar []*preemption.Victim, found preemp
 // Pods that a budget lists as disrupted cost it nothing: with all of them listed
 // everywhere nothing violates, whatever is allowed.
 func TestDisruptedProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		w := twin{ClusterState: s.state}

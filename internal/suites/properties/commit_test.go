@@ -16,6 +16,7 @@ import (
 // A committed decision leaves the cluster that one gets by writing down, object by
 // object, what is to happen; and a copy that it is committed to moves alone.
 func TestCommitProperty(t *testing.T) {
+	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
@@ -48,6 +49,7 @@ func TestCommitProperty(t *testing.T) {
 
 // A gang's decision is committed likewise, each member by itself.
 func TestCommitGroupProperty(t *testing.T) {
+	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
@@ -178,6 +180,7 @@ func decisions(t *rapid.T, c *preemption.Cluster, p *preemption.Pod) []any {
 // A decision is committed exactly if the cluster still has what it is about, and
 // otherwise nothing changes.
 func TestStaleCommitProperty(t *testing.T) {
+	t.Parallel()
 	stale, fresh := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
@@ -253,6 +256,7 @@ func sameIncarnation(a, b *preemption.Pod) bool { return a.UID == b.UID || a.UID
 // A gang is refused, with nothing changed, exactly if a sum of requests on some node would
 // overflow, whatever the resource is called: as its members are one by one, and by NewCluster.
 func TestCommitGroupOverflow(t *testing.T) {
+	t.Parallel()
 	requests := rapid.MapOfN(rapid.SampledFrom([]string{"", "a"}),
 		rapid.SampledFrom([]int64{1, math.MaxInt64 / 2, math.MaxInt64/2 + 1, math.MaxInt64}), 0, 2)
 	nodes := []*preemption.Node{{Name: "n0"}, {Name: "n1"}}

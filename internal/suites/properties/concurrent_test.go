@@ -11,6 +11,7 @@ import (
 
 // Queries of one cluster, by one evaluator, do not disturb each other.
 func TestConcurrentQueriesProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, _ := drawEvaluator(t, s)

@@ -13,6 +13,7 @@ import (
 // Whole decisions are the twin's, under every release and every setting that
 // the twin knows.
 func TestDecisionProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, w := drawEvaluator(t, s)

@@ -93,6 +93,7 @@ func (r moodyRun) Fits() (preemption.Status, error) {
 // What Evaluator says about filters that fail: Preempt decides as Examine does, or,
 // if it met no failure, as Examine does with a filter that does not fail.
 func TestFailingFiltersProperty(t *testing.T) {
+	t.Parallel()
 	met, missed := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)

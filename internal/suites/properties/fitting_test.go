@@ -12,6 +12,7 @@ import (
 // Fitting yields what the twin finds to fit, the nominated node first, whichever
 // way the settings make it go; Preempt fits on the first of them.
 func TestFittingProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, w := drawEvaluator(t, s)
@@ -49,6 +50,7 @@ func TestFittingProperty(t *testing.T) {
 // Who only has to wait is who would fit in a cluster without the pods that are
 // terminating.
 func TestFitsAfterTerminationProperty(t *testing.T) {
+	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)

@@ -93,6 +93,7 @@ func drawGangScenario(t *rapid.T) (*preemption.Cluster, *preemption.Gang) {
 // TestPlacers holds the placers to their documentation, on the cluster as it is
 // and without the pods that the gang may evict.
 func TestPlacers(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		c, g := drawGangScenario(t)
 		e := &preemption.Evaluator{Filters: preemption.DefaultFilters()}
@@ -298,6 +299,7 @@ func shareLeft(view preemption.View, g *preemption.Gang, placed []*preemption.No
 // one, and a filter that refuses nothing changes nothing but the way to the
 // answer.
 func TestGangsWhateverTheWay(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		c, g := drawGangScenario(t)
 		e := &preemption.Evaluator{}
@@ -344,6 +346,7 @@ func places(r *preemption.GangResult) (names []string) {
 // TestGangAfterResourcesComeAndGo: a resource is exact for a gang whatever
 // resources pods requested before that are gone.
 func TestGangAfterResourcesComeAndGo(t *testing.T) {
+	t.Parallel()
 	room := preemption.Resources{gpu: 4, preemption.PodCount: 110}
 	c, err := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n0", Allocatable: room}, {Name: "n1", Allocatable: room}}})
 	if err != nil {
@@ -412,6 +415,7 @@ func (g granted) Fits() (preemption.Status, error) {
 // Members that are equal to the built-in filters need not be to a caller's: each is
 // asked about for itself.
 func TestGangMembersUnderAFilterOfOnesOwn(t *testing.T) {
+	t.Parallel()
 	room := preemption.Resources{preemption.CPU: 1, preemption.PodCount: 10}
 	s := preemption.ClusterState{}
 	g := &preemption.Gang{Namespace: "ns", Name: "gang", Priority: 10}

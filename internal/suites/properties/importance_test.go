@@ -55,6 +55,7 @@ func groupOfACluster(t *rapid.T) *preemption.Victim {
 
 // Importance is decided criterion by criterion, as the twin does.
 func TestImportanceProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		v := drawVictims(t, 2)
 		want := 0
@@ -76,6 +77,7 @@ func TestImportanceProperty(t *testing.T) {
 // CompareImportance is a strict weak order, and equal victims agree on all that
 // counts, the UID included: with UIDs it is total.
 func TestImportanceOrderProperty(t *testing.T) {
+	t.Parallel()
 	sign := func(a, b *preemption.Victim) int { return cmp.Compare(preemption.CompareImportance(a, b), 0) }
 	rapid.Check(t, func(t *rapid.T) {
 		v := drawVictims(t, 3)
@@ -97,6 +99,7 @@ func TestImportanceOrderProperty(t *testing.T) {
 
 // Sorting by importance does not depend on the order victims come in, with UIDs.
 func TestImportanceSortProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		victims := drawVictims(t, 6)
 		for i, v := range victims {
@@ -113,6 +116,7 @@ func TestImportanceSortProperty(t *testing.T) {
 
 // A victim of a cluster's that a caller gives other pods goes by those.
 func TestImportanceGoesByThePods(t *testing.T) {
+	t.Parallel()
 	n := &preemption.Node{Name: "n1"}
 	at := func(name string, seconds int64) *preemption.Pod {
 		return &preemption.Pod{Name: name, UID: name, NodeName: n.Name, Start: time.Unix(seconds, 0)}

@@ -20,6 +20,7 @@ func decide(t *rapid.T, e *preemption.Evaluator, s scenario) verdict {
 
 // The number of workers changes nothing, errors and sampling included.
 func TestWorkersProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, _ := drawEvaluator(t, s)
@@ -34,6 +35,7 @@ func TestWorkersProperty(t *testing.T) {
 
 // A node that evictions cannot help changes nothing for the others.
 func TestIrrelevantNodeProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		s.preemptor.Tolerations = filtered(s.preemptor.Tolerations, func(x preemption.Toleration) bool { return x.Key != "" })
@@ -57,6 +59,7 @@ func TestIrrelevantNodeProperty(t *testing.T) {
 // With UIDs the order in which pods and groups are listed does not matter; nor,
 // where a pod has only one budget, does that of budgets.
 func TestShuffledPodsProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		for _, p := range s.state.Pods {
@@ -87,6 +90,7 @@ func TestShuffledPodsProperty(t *testing.T) {
 // Names mean nothing: other names for nodes and pods, in another order of the
 // alphabet, give the same decision under those names.
 func TestRenamedProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		for _, p := range s.state.Pods { // where a UID is missing the name decides

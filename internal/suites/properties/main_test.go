@@ -6,19 +6,21 @@ import (
 	"os"
 	"strconv"
 	"testing"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
-// usual is how many checks a property has.
+// usual is how many checks a property has in the full tests.
 const usual = 1000
 
 // The scenarios of the properties are small and cheap, so that there can be more
 // of them than rapid's hundred.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	given := false
-	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "rapid.checks" })
-	if !given {
-		if err := flag.Set("rapid.checks", strconv.Itoa(usual)); err != nil {
+	defaults := map[string]string{"rapid.checks": strconv.Itoa(size.Of(usual/5, usual)), "rapid.seed": "1"}
+	flag.Visit(func(f *flag.Flag) { delete(defaults, f.Name) })
+	for name, value := range defaults {
+		if err := flag.Set(name, value); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
 		}

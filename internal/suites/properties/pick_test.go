@@ -24,6 +24,7 @@ func drawCandidates(t *rapid.T) []*preemption.Candidate {
 // PickOneNode finds the lexicographic minimum of the five costs, the first in
 // input order among equals, and says which cost decided.
 func TestPickProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		list := drawCandidates(t)
 		var want *preemption.Candidate
@@ -68,6 +69,7 @@ func costs(list []*preemption.Candidate) (all [][]*big.Int) {
 
 // In another order the choice costs the same.
 func TestPickOrderProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		list := drawCandidates(t)
 		a, by := preemption.PickOneNode(list)
@@ -80,6 +82,7 @@ func TestPickOrderProperty(t *testing.T) {
 
 // Orders of the caller's own take the place of the five, in the order given.
 func TestPickOwnOrdersProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		list := drawCandidates(t)
 		five := preemption.DefaultOrders()

@@ -185,6 +185,7 @@ func drawTwinPolicy(t *rapid.T, e *preemption.Evaluator) *twinPolicy {
 // Decisions by every policy and order are the twin's, by Examine and by Preempt,
 // and pass the check that users can make.
 func TestPolicyProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, w := drawEvaluator(t, s)
@@ -245,6 +246,7 @@ func checkResult(t rapid.TB, c *preemption.Cluster, s scenario, e *preemption.Ev
 // and none where budgets are respected. Nobody is evicted then who would violate
 // one, whoever plans.
 func TestGangPolicyProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
 		c := newCluster(t, s.state)
@@ -281,6 +283,7 @@ func gangOf(p *preemption.Pod, members int) *preemption.Gang {
 // gang of that pod alone costs, where both are exact and every pod has the priority
 // that it is evicted by: a gang goes by the highest of all, a pod by the first.
 func TestBestIsBestPlacementOfOne(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
 		s.state.PodGroups, s.state.CompositePodGroups = nil, nil
@@ -314,6 +317,7 @@ func TestBestIsBestPlacementOfOne(t *testing.T) {
 
 // The best set is never worse than what the reprieve evicts, counted exactly.
 func TestBestIsNoWorseThanReprieve(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		c := newCluster(t, s.state)

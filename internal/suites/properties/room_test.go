@@ -27,6 +27,7 @@ func forEachCandidate(t *testing.T, f func(t *rapid.T, w twin, r *preemption.Nod
 
 // Once the victims are gone the preemptor fits, by a recount of what is left.
 func TestRoomProperty(t *testing.T) {
+	t.Parallel()
 	forEachCandidate(t, func(t *rapid.T, w twin, r *preemption.NodeReport) {
 		left := without(w.podsOn(r.Node), r.Candidate.Pods())
 		if s := w.fitsTwice(r.Node, left); !s.Fits() {
@@ -37,6 +38,7 @@ func TestRoomProperty(t *testing.T) {
 
 // Nobody of equal or higher priority is evicted, and nobody who is protected.
 func TestProtectionProperty(t *testing.T) {
+	t.Parallel()
 	forEachCandidate(t, func(t *rapid.T, w twin, r *preemption.NodeReport) {
 		if len(r.Candidate.Victims) == 0 {
 			t.Fatalf("node %s is a candidate without victims", r.Node.Name)
@@ -54,6 +56,7 @@ func TestProtectionProperty(t *testing.T) {
 
 // With the built-in filters, which are monotone, no single victim can stay.
 func TestSpareProperty(t *testing.T) {
+	t.Parallel()
 	forEachCandidate(t, func(t *rapid.T, w twin, r *preemption.NodeReport) {
 		pods := w.podsOn(r.Node)
 		left := without(pods, r.Candidate.Pods())

@@ -13,6 +13,7 @@ import (
 // Count is the percentage rounded down, at least the minimum and one, at most
 // all, exact for as many nodes as an int counts.
 func TestSamplingCountProperty(t *testing.T) {
+	t.Parallel()
 	some := rapid.OneOf(rapid.IntRange(-1, 300), rapid.IntRange(math.MaxInt-300, math.MaxInt), rapid.Int())
 	rapid.Check(t, func(t *rapid.T) {
 		s := preemption.Sampling{Percent: rapid.IntRange(-5, 105).Draw(t, "percent"), Min: some.Draw(t, "min")}
@@ -43,6 +44,7 @@ func naiveCount(s preemption.Sampling, nodes int) int {
 // However many workers look ahead, and wherever the search starts, the result is
 // that of a search node by node; nodes beyond its end are as if never looked at.
 func TestSamplingSequentialProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		at := rapid.SampledFrom([]int{0, 1, 2, 3, 4, 7, -1, -3, math.MinInt, math.MaxInt}).Draw(t, "offset")

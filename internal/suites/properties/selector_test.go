@@ -31,6 +31,7 @@ func drawLabel(t *rapid.T, label string) string {
 
 // A key or a value is valid if the regular expressions of the API say so.
 func TestLabelSyntaxProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		key, value := drawLabel(t, "key"), drawLabel(t, "value")
 		s := &preemption.Selector{MatchLabels: map[string]string{key: value}}
@@ -51,6 +52,7 @@ func TestLabelSyntaxProperty(t *testing.T) {
 // A selector matches what a naive reading of it matches; nil and invalid ones
 // match nothing.
 func TestSelectorProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawSelector(t)
 		valid := true

@@ -13,6 +13,7 @@ import (
 // Nothing that callers hand in is modified: not by building a cluster, not by
 // decisions, not by updates.
 func TestUnmodifiedProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		e, _ := drawEvaluator(t, s)
@@ -69,6 +70,7 @@ func TestUnmodifiedProperty(t *testing.T) {
 // A result is the caller's to keep: later updates of the cluster do not reach
 // into it.
 func TestResultOutlivesUpdatesProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		c := newCluster(t, s.state)

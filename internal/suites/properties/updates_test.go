@@ -19,6 +19,7 @@ import (
 // afresh from what should be there by then; and an update fails exactly if
 // that state, or the update as such, is invalid, and then changes nothing.
 func TestUpdatesProperty(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawScenario(t)
 		m := &ledgerOfUpdates{cluster: newCluster(t, s.state), state: s.state, preemptors: []*preemption.Pod{s.preemptor, drawPreemptor(t)}}
@@ -594,6 +595,7 @@ func (r tracer) victims(victims []*preemption.Victim) string {
 
 // A group that pods have left still has the others, also where it becomes known after that.
 func TestGroupsThatPodsHaveLeft(t *testing.T) {
+	t.Parallel()
 	for left := 1; left <= 3; left++ {
 		s := preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 4}}}}
 		for i := range left + 1 {

@@ -86,7 +86,7 @@ func TestReport(t *testing.T) {
 // as the same cases.
 func TestScenario(t *testing.T) {
 	for c := range generate.Cases(release, 600) {
-		if len(c.Gang) > 0 {
+		if len(c.Gang) > 0 || len(c.Namespaces) > 0 { // those are reported as golden cases
 			continue
 		}
 		want, err := ours(c)

@@ -15,6 +15,8 @@ import (
 	"k8s.io/kubernetes/pkg/apis/core"
 	defaults "k8s.io/kubernetes/pkg/apis/core/v1"
 	"k8s.io/utils/ptr"
+
+	"example.com/preemption"
 )
 
 // podResources defaults pod-level requests, which releases before 1.34 drop.

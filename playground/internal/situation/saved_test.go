@@ -1,0 +1,41 @@
+package situation
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"slices"
+	"testing"
+)
+
+// Each line holds a link that 0e043fd made, with the situation and the decision that it showed.
+func TestSavedLinks(t *testing.T) {
+	data, err := os.ReadFile("testdata/links-0e043fd.jsonl")
+	if err != nil || len(data) == 0 {
+		t.Fatalf("no saved links: %v", err)
+	}
+	for line := range bytes.Lines(data) {
+		var saved struct {
+			Link, Outcome string
+			Situation     json.RawMessage
+			Victims       []string
+		}
+		if err := json.Unmarshal(line, &saved); err != nil {
+			t.Fatal(err)
+		}
+		s, err := ParseLink(saved.Link)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := json.Marshal(s); err != nil || !bytes.Equal(got, saved.Situation) {
+			t.Errorf("the link opens as %s, %v\nwant %s", got, err, saved.Situation)
+		}
+		d, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if d.Outcome != saved.Outcome || !slices.Equal(d.Victims, saved.Victims) {
+			t.Errorf("%s: %s %v, want %s %v", s.Title, d.Outcome, d.Victims, saved.Outcome, saved.Victims)
+		}
+	}
+}

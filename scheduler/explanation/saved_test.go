@@ -1,0 +1,48 @@
+package explanation_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"example.com/preemption/scheduler/explanation"
+)
+
+// Answers that 0e043fd printed lose nothing when today's types read and write them.
+func TestSavedAnswers(t *testing.T) {
+	t.Run("audit", reopen[explanation.Audit])
+	t.Run("can-evict", reopen[explanation.EvictionRisk])
+	t.Run("capacity", reopen[explanation.Capacity])
+	t.Run("example", reopen[explanation.Explanation])
+	t.Run("gang", reopen[explanation.GroupExplanation])
+	t.Run("policy-respected", reopen[explanation.Explanation])
+	t.Run("queue", reopen[explanation.List])
+	t.Run("simulate", reopen[explanation.Simulation])
+	t.Run("state-gated", reopen[explanation.Explanation])
+	t.Run("who", reopen[explanation.History])
+}
+
+func reopen[T any](t *testing.T) {
+	saved, err := os.ReadFile(filepath.Join("testdata", "0e043fd", filepath.Base(t.Name())+".json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, err := json.Marshal(decode[T](t, saved))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(decode[map[string]any](t, saved), decode[map[string]any](t, again)); diff != "" {
+		t.Errorf("-saved +written again:\n%s", diff)
+	}
+}
+
+func decode[T any](t *testing.T, data []byte) (x T) {
+	t.Helper()
+	if err := json.Unmarshal(data, &x); err != nil {
+		t.Fatal(err)
+	}
+	return x
+}
