@@ -53,6 +53,7 @@ var sortedDefaults = sortFilters(DefaultFilters())
 type activeFilters struct {
 	prepared []Prepared     // parallel to sortedFilters.own
 	onNode   []nodeStatuser // those that look at the node alone
+	pruners  []pruner       // those that can rule a node out without a dry run
 	dryRun   bool           // another one needs dry runs
 }
 
@@ -68,6 +69,9 @@ func (a *activeFilters) prepare(filters []Filter, pod *Pod, view View) error {
 			return &FilterError{f.Name(), err}
 		}
 		a.prepared = append(a.prepared, p)
+		if x, ok := p.(pruner); ok {
+			a.pruners = append(a.pruners, x)
+		}
 		if n, ok := p.(nodeStatuser); ok {
 			a.onNode = append(a.onNode, n)
 		} else if p != nil {
@@ -83,7 +87,8 @@ var errNilFilter = errors.New("a filter is nil")
 func (a *activeFilters) reset() {
 	clear(a.prepared)
 	clear(a.onNode)
-	*a = activeFilters{prepared: a.prepared[:0], onNode: a.onNode[:0]}
+	clear(a.pruners)
+	*a = activeFilters{prepared: a.prepared[:0], onNode: a.onNode[:0], pruners: a.pruners[:0]}
 }
 
 // complete returns all filters, prepared and in order. It prepares only those that the engine
@@ -103,9 +108,7 @@ func (a *activeFilters) complete(filters []Filter, pod *Pod, view View) prepared
 			default:
 				p, own = own[0], own[1:]
 			}
-			if p != nil {
-				list = append(list, namedPrepared{f.Name(), p})
-			}
+			list = list.with(f, p, pod, view)
 		}
 	}
 	add(filters)

@@ -364,6 +364,11 @@ func (f *fastSearch) refuses(s *nodeSlot) bool {
 // ruledOut asks what looks at the node alone. Rules of the library come first, since they
 // cost the least.
 func (f *fastSearch) ruledOut(s *nodeSlot) bool {
+	for _, p := range f.active.pruners {
+		if p.infeasible(s.index) {
+			return true
+		}
+	}
 	for i := range f.sorted.rules {
 		if rule := &f.sorted.rules[i]; rule.kept == nil && rule.answer(f.preemptor, s.node).Code != Fits {
 			return true

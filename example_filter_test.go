@@ -62,6 +62,8 @@ func ExampleDefaultFilters() {
 	// NodeAffinity
 	// NodePorts
 	// NodeResourcesFit
+	// PodTopologySpread
+	// InterPodAffinity
 }
 
 func ExampleNodeUnschedulable() {

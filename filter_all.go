@@ -23,14 +23,7 @@ func (a all) Prepare(preemptor *Pod, view View) (Prepared, error) {
 		if err != nil {
 			return nil, &FilterError{Filter: f.Name(), Err: err}
 		}
-		if p != nil {
-			prepared = append(prepared, namedPrepared{f.Name(), p})
-		}
-		if rule, ok := f.(nodeFilter); ok && rule.preFilter != nil {
-			if first := rule.preFilter(preemptor, view); first != nil {
-				prepared = slices.Insert(prepared, 0, namedPrepared{f.Name(), first})
-			}
-		}
+		prepared = prepared.with(f, p, preemptor, view)
 	}
 	if len(prepared) == 0 {
 		return nil, nil
@@ -55,6 +48,19 @@ type namedPrepared struct {
 }
 
 type preparedAll []namedPrepared
+
+// with adds what a filter's Prepare returned, and puts the filter's preFilter in front.
+func (a preparedAll) with(f Filter, p Prepared, preemptor *Pod, view View) preparedAll {
+	if rule, ok := f.(nodeFilter); ok && rule.preFilter != nil {
+		if first := rule.preFilter(preemptor, view); first != nil {
+			a = slices.Insert(a, 0, namedPrepared{f.Name(), first})
+		}
+	}
+	if p != nil {
+		a = append(a, namedPrepared{f.Name(), p})
+	}
+	return a
+}
 
 func (a preparedAll) Monotone() bool {
 	for _, p := range a {
@@ -179,7 +185,18 @@ func anyOrder(p Prepared) bool {
 	switch p := p.(type) {
 	case preparedAll:
 		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !anyOrder(x.Prepared) })
-	case *preparedResources, *preparedPorts, *preparedSpread, *preparedAffinity, preparedNodeFilter, fitsEverywhere:
+	case *preparedSpread, *preparedAffinity:
+		return true
+	}
+	return nodeLocal(p)
+}
+
+// nodeLocal reports whether all the filters are known to ignore the pods of other nodes.
+func nodeLocal(p Prepared) bool {
+	switch p := p.(type) {
+	case preparedAll:
+		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !nodeLocal(x.Prepared) })
+	case *preparedResources, *preparedPorts, preparedNodeFilter, fitsEverywhere:
 		return true
 	}
 	return false

@@ -19,7 +19,8 @@ import (
 //
 // Two quirks are kube-scheduler's. A node fails if the pod that the preemptor is drawn to is a
 // potential victim, because all of those are removed first. And a nominated pod's anti-affinity
-// is overlooked if the preemptor has no terms and no bound pod repels it.
+// is overlooked if the preemptor has no terms and no bound pod repels it: the filter is then
+// skipped, which preemptiontest reports as a breach if a removal brings it about.
 func InterPodAffinity() Filter { return interPodAffinity{} }
 
 // ErrNoNamespaces means that a namespace selector cannot be evaluated; see [NamespaceView].

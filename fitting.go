@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"slices"
 )
 
 // Fitting yields the nodes that take the pod as it is, beside the pods nominated
@@ -119,18 +120,24 @@ func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *P
 	if len(all) == 0 {
 		return &Result{Preemptor: pod}, nil
 	}
+	local := nodeLocal(q.prepared)
+
+	// A dry run's Remove would not do: it makes a spread subtract pods that it never counted.
+	if q.prepared, err = prepare(e.filters(), pod, c.without(leaving)); err != nil {
+		return nil, err
+	}
 	for _, s := range q.nominatedFirst() {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
 		here := leaving[s.node]
 		if len(here) == 0 {
-			if anyOrder(q.prepared) { // no active filter looks beyond the node
+			if local {
 				continue
 			}
 			here = all
 		}
-		status, err := q.fitsWithout(s, all)
+		status, err := q.fitsLater(s)
 		switch {
 		case err != nil:
 			failed = append(failed, err)
@@ -159,9 +166,30 @@ func (c *Cluster) terminating() (on map[*Node][]*Victim, all []*Victim) {
 	return on, all
 }
 
-// fitsWithout is the fit test on a node with pods of it and of others gone. What
-// the caller knows to be hopeless stays so.
-func (q *query) fitsWithout(s *nodeSlot, gone []*Victim) (Status, error) {
+// laterView is a cluster once its terminating pods are gone.
+type laterView struct {
+	*Cluster
+	left map[*Node][]*Pod // on the nodes that lose pods
+}
+
+func (c *Cluster) without(leaving map[*Node][]*Victim) View {
+	v := &laterView{c, make(map[*Node][]*Pod, len(leaving))}
+	for n := range leaving {
+		v.left[n] = slices.DeleteFunc(slices.Clone(c.PodsOn(n)), func(p *Pod) bool { return p.Termination != NotTerminating })
+	}
+	return v
+}
+
+func (v *laterView) PodsOn(n *Node) []*Pod {
+	if pods, changed := v.left[n]; changed {
+		return pods
+	}
+	return v.Cluster.PodsOn(n)
+}
+
+// fitsLater is the fit test on a node of a laterView. What the caller knows to be hopeless
+// stays so.
+func (q *query) fitsLater(s *nodeSlot) (Status, error) {
 	if q.Statuses != nil {
 		if status, known := q.Statuses(s.node); known && status.Code == Unresolvable {
 			return status, nil
@@ -172,10 +200,5 @@ func (q *query) fitsWithout(s *nodeSlot, gone []*Victim) (Status, error) {
 		return Status{}, err
 	}
 	test := q.testOn(s.node, run, nil)
-	for _, v := range gone {
-		if err := test.remove(v); err != nil {
-			return Status{}, err
-		}
-	}
 	return test.fits()
 }

@@ -104,7 +104,7 @@ func (f *gangFilters) findKinds(ctx context.Context, nodes []*Node) error {
 // alike reports whether two pods are the same to the built-in filters that look at one node.
 func alike(a, b *Pod) bool {
 	return a.Priority == b.Priority && maps.Equal(a.Requests, b.Requests) && slices.Equal(a.HostPorts, b.HostPorts) &&
-		maps.Equal(a.NodeSelector, b.NodeSelector) && slices.Equal(a.Tolerations, b.Tolerations)
+		maps.Equal(a.NodeSelector, b.NodeSelector) && slices.Equal(a.Tolerations, b.Tolerations) && a.Constraints.equal(b.Constraints)
 }
 
 // byKind lists the members of each kind, the kinds in the order of their first members.
@@ -183,16 +183,14 @@ func (v *placedView) NominatedTo(node string) []*Pod {
 }
 
 func (v *placedView) Release() Release {
-	if r, ok := v.View.(interface{ Release() Release }); ok {
+	if r, ok := v.View.(ReleaseView); ok {
 		return r.Release()
 	}
 	return ReleaseNewest
 }
 
 func (v *placedView) NamespaceLabels() map[string]map[string]string {
-	if n, ok := v.View.(interface {
-		NamespaceLabels() map[string]map[string]string
-	}); ok {
+	if n, ok := v.View.(NamespaceView); ok {
 		return n.NamespaceLabels()
 	}
 	return nil

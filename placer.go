@@ -114,7 +114,7 @@ func (p *placing) place(ctx context.Context, i int) (err error) {
 		}
 		clear(p.tested)
 	}
-	at, nominated := none, p.nominationOf(m)
+	at, nominated := none, nominationIn(p.view, m)
 	for j, n := range p.nodes {
 		preferred := nominated != "" && n.Name == nominated
 		rank := 0
@@ -147,15 +147,6 @@ func (p *placing) place(ctx context.Context, i int) (err error) {
 	t.known = false
 	t.count(m)
 	return t.run.Add(m, p.nodes[at])
-}
-
-// nominationOf returns the name of the member's nominated node: what the cluster
-// knows of it, or else what the pod says.
-func (p *placing) nominationOf(m *Pod) string {
-	if c, ok := p.view.(interface{ nominationOf(*Pod) string }); ok {
-		return c.nominationOf(m)
-	}
-	return m.NominatedNode
 }
 
 // begin starts the dry run of a node, with the members placed so far.

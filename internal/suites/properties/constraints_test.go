@@ -306,7 +306,11 @@ func TestConstraintsKeepTheLawsOfFilters(t *testing.T) {
 		if !oneOf(w, true, false, false, false, false, false, false, false) { // the laws take long to check
 			return
 		}
-		w.must(preemptiontest.TestFilter(preemption.All(preemption.PodTopologySpread(), preemption.InterPodAffinity()), w.Cluster, w.preemptor()))
+		p := w.preemptor()
+		w.must(preemptiontest.TestFilter(preemption.PodTopologySpread(), w.Cluster, p))
+		// Without a term of its own the filter is skipped unless a bound pod repels the pod.
+		p.Constraints.PodAntiAffinity = append(p.Constraints.PodAntiAffinity, w.term())
+		w.must(preemptiontest.TestFilter(preemption.InterPodAffinity(), w.Cluster, p))
 	})
 }
 
@@ -354,7 +358,12 @@ func TestConstraintsInGangs(t *testing.T) {
 		g := &preemption.Gang{Namespace: "a", Name: "gang", Priority: 5}
 		first := w.preemptor()
 		for i := range oneOf(w, 2, 3) {
-			m := oneOf(w, first.Clone(), w.preemptor(), w.pod(5))
+			m := oneOf(w, first.Clone(), w.preemptor(), w.pod(5), w.pod(5))
+			if m.Constraints == nil && oneOf(w, false, true) {
+				m.Constraints = &preemption.Constraints{NodeAffinity: []preemption.NodeSelectorTerm{{MatchFields: []preemption.Requirement{
+					{Key: preemption.NodeNameField, Operator: preemption.SelectorIn, Values: []string{oneOf(w, "n0", "n1")}},
+				}}}}
+			}
 			m.Namespace, m.Name, m.UID = "a", fmt.Sprint("m", i), fmt.Sprint("m", i)
 			g.Members = append(g.Members, m)
 		}
@@ -369,6 +378,9 @@ func TestConstraintsInGangs(t *testing.T) {
 		for _, a := range r.Assignments {
 			if why := w.naiveRejection(a.Pod, a.Node, nil); why != "" {
 				t.Fatalf("%T: %s on %s without %v: %s", planner, a.Pod, a.Node.Name, r.Delete, why)
+			}
+			if c := a.Pod.Constraints; c != nil && c.NodeAffinity != nil && c.NodeAffinity[0].MatchFields[0].Values[0] != a.Node.Name {
+				t.Fatalf("%T: %s on %s, against its node affinity", planner, a.Pod, a.Node.Name)
 			}
 			bound := a.Pod.Clone()
 			bound.NodeName = a.Node.Name
