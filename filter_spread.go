@@ -175,8 +175,11 @@ func (s *spread) skew(domain int32, changes []domainChange) int {
 	return pods + s.self - least
 }
 
-// Monotone is true: a pod added to the node raises the minimum no more than the node's domain.
-func (*preparedSpread) Monotone() bool { return true }
+// Monotone holds because a pod added to the node raises the minimum no more than the node's
+// domain. A group, though, may bring pods back to another domain.
+func (f *preparedSpread) Monotone() bool {
+	return !slices.ContainsFunc(f.spreads, func(s spread) bool { return s.evictable == nil })
+}
 
 func (f *preparedSpread) infeasible(node int) bool {
 	if !f.labelled(node) {

@@ -19,10 +19,6 @@ func (p prepared) Monotone() bool {
 		// Anti-affinity of either side is only hurt. A pod that the preemptor wants
 		// to be near can help.
 		return !wantsCompany(p.pod)
-	case names.PodTopologySpread:
-		// On one node the skew grows with every matching pod. Members of a group on
-		// other nodes raise the minimum, and so can help.
-		return !p.snapshot.grouped
 	}
 	// NodeVolumeLimits: a pod that is added may already have the preemptor's
 	// volumes attached, which then no longer count as new.

@@ -25,7 +25,6 @@ type snapshot struct {
 	withAffinity     []fwk.NodeInfo
 	withAntiAffinity []fwk.NodeInfo
 	withWideAnti     []fwk.NodeInfo
-	grouped          bool // whether any pod on a node names a group
 }
 
 // nodeEntry is a node with its pods. Its info is shared between decisions and
@@ -35,7 +34,6 @@ type nodeEntry struct {
 	pods    []*preemption.Pod
 	podInfo map[*preemption.Pod]*framework.PodInfo
 	info    *framework.NodeInfo
-	grouped bool
 }
 
 // snapshots keeps the latest snapshot. Since pods and nodes are replaced and
@@ -105,7 +103,6 @@ func (s *snapshot) index(e *nodeEntry) {
 	if len(e.info.PodsWithRequiredNonHostScopedAntiAffinity) > 0 {
 		s.withWideAnti = append(s.withWideAnti, e.info)
 	}
-	s.grouped = s.grouped || e.grouped
 }
 
 func newEntry(n *preemption.Node, pods []*preemption.Pod) (*nodeEntry, error) {
@@ -125,7 +122,7 @@ func newEntry(n *preemption.Node, pods []*preemption.Pod) (*nodeEntry, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.podInfo[p], e.grouped = info, e.grouped || p.Group != ""
+		e.podInfo[p] = info
 		e.info.AddPodInfo(info)
 	}
 	return e, nil

@@ -407,6 +407,11 @@ func (t *twin) preempt(p *twinPod, c *preemption.Cluster, r *preemption.Result) 
 			t.recreate(x)
 		}
 	}
+	if t.world.Cluster.Release().Before(preemption.Release135) {
+		for _, v := range r.Terminating {
+			t.find(v).pod.Termination = preemption.TerminatingByPreemption
+		}
+	}
 	for _, v := range r.ClearNominations {
 		x := t.find(v)
 		t.say(v, "loses its claim on %s", x.pod.NominatedNode)

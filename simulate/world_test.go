@@ -146,8 +146,8 @@ func drawMode(t *rapid.T) preemption.DisruptionMode {
 // drawGangs adds gangs of pending pods to a world, some with members running
 // already.
 func drawGangs(t *rapid.T, w *World) {
-	if w.Cluster.Release() == preemption.Release136 {
-		return // gangs of 1.36 are refused
+	if w.Cluster.Release().Before(preemption.Release137) {
+		return // gangs before 1.37 are refused
 	}
 	for i := range rapid.IntRange(1, 2).Draw(t, "gangs") {
 		g := &preemption.Gang{

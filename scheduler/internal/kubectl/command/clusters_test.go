@@ -36,13 +36,13 @@ var kindsOfClusters = []kindOfCluster{
 	{"kind", "kind.yaml", "shop", "db-0", "ci", "build-4711-3e23e", "kind-worker", "1.36", "1.36"},
 	// payment asks for 1: in zone a the report holds 1500m of 1930m; in zone b both pods
 	// of web would have to go, and their budget allows one.
-	{"eks", "eks.json", "shop", "payment-6b7f8d9c5-148de", "analytics", "report-5c8d6f9b7-45434", "ip-192-168-10-11.eu-west-1.compute.internal", "1.36", "1.34"},
+	{"eks", "eks.json", "shop", "payment-6b7f8d9c5-148de", "analytics", "report-5c8d6f9b7-45434", "ip-192-168-10-11.eu-west-1.compute.internal", "1.34", "1.34"},
 	// cart, of no class, asks for 2: nightly, of priority -10, holds 2 in zone b and too
 	// little in zone c.
 	{"gke", "gke.json", "shop", "cart-7f6d5c4b3-2e7d2", "batch", "nightly-29540160-1b16b", "gke-shop-default-pool-6f093eaa-x7k2", "1.37", "1.37"},
 	// checkout asks for 4: billing holds 6 of 7500m on worker-0; on worker-1 two of web
 	// would have to go, and their budget allows one.
-	{"openshift", "openshift.yaml", "shop", "checkout-1-c330e", "legacy", "billing-3-n4x5b", "worker-0.shop.example.com", "1.36", "1.35"},
+	{"openshift", "openshift.yaml", "shop", "checkout-1-c330e", "legacy", "billing-3-n4x5b", "worker-0.shop.example.com", "1.35", "1.35"},
 }
 
 func (k *kindOfCluster) read(t *testing.T) []byte {

@@ -173,7 +173,7 @@ func TestWrongUsage(t *testing.T) {
 		{[]string{"explain", "--example", "-f", "x"}, "--example and -f exclude each other"},
 		{[]string{"explain", "p", "--all-pending", "-f", "x"}, "POD, --pod-file and --all-pending exclude each other"},
 		{[]string{"explain", "--example", "--all-pending", "--min-priority"}, "--min-priority is about one pod"},
-		{[]string{"explain", "--example", "--kubernetes-version", "1.99"}, `--kubernetes-version: "1.99": want 1.36, 1.37 or 1.38`},
+		{[]string{"explain", "--example", "--kubernetes-version", "1.99"}, `--kubernetes-version: "1.99": want 1.32, 1.33, 1.34, 1.35, 1.36, 1.37 or 1.38`},
 		{[]string{"explain", "--example", "-o", "xml"}, `--output: "xml": want one of go-template, go-template-file, html, json,`},
 		{[]string{"explain", "-f", "/nonexistent/dump", "p"}, `the path "/nonexistent/dump" does not exist`},
 		{[]string{"explain", "--example", "--pod-file", "/nonexistent/pod"}, `the path "/nonexistent/pod" does not exist`},

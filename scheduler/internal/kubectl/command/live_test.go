@@ -143,7 +143,7 @@ func TestLiveRefusals(t *testing.T) {
 		}, []string{"explain", "podgroup/g", "-n", "team", "--kubernetes-version", "1.38"}, ExitYes, "priority 77"},
 		{"classes fail", map[string]answering{"/apis/scheduling.k8s.io/v1/priorityclasses": refused(500, "InternalError", "etcd is away")}, nil, ExitYes, "cannot list priorityclasses"},
 		{"no version", map[string]answering{"/version": refused(404, "NotFound", "nothing here")}, nil, ExitYes, "the cluster's version is not known: the rules are those of 1.37"},
-		{"an old version", map[string]answering{"/version": {200, `{"major":"1","minor":"33+","gitVersion":"v1.33.5-eks-1a2b3c4"}`}}, nil, ExitYes, "the cluster is of version 1.33: the rules are those of 1.36"},
+		{"an old version", map[string]answering{"/version": {200, `{"major":"1","minor":"31+","gitVersion":"v1.31.5-eks-1a2b3c4"}`}}, nil, ExitYes, "the cluster is of version 1.31: the rules are those of 1.32"},
 		{"no JSON", map[string]answering{"/api/v1/nodes": {200, "<html>a proxy's page</html>"}}, nil, ExitError, "error: list nodes: "},
 		{"no nodes", map[string]answering{"/api/v1/nodes": {200, `{"kind":"NodeList","apiVersion":"v1","items":[]}`}}, nil, ExitError, "no nodes"},
 		{"events", map[string]answering{"/api/v1/events": {200, events}}, []string{"who"}, ExitNo, "team/old"},

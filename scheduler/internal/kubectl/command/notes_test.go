@@ -18,7 +18,7 @@ func TestNotes(t *testing.T) {
 		"no answer depends on them: 1 (v1 Secret)",
 		"passed over because their API version is not supported: policy/v2 PodDisruptionBudget",
 		"no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected",
-		"no Namespaces in the input: affinity terms that select namespaces by label select none",
+		"no Namespaces in the input: affinity terms that select namespaces see no label but their names",
 		"1 pod is on a node that the input does not have, and does not count",
 		"no PersistentVolumeClaims in the input: volumes are ignored",
 	} {

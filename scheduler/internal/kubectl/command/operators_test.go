@@ -33,12 +33,12 @@ func TestClusterOlderThanTheRules(t *testing.T) {
 			pod("w1", "n2", `{"c":"y"}`, 10) + pod("w2", "n2", `{"c":"y"}`, 10) + budget("c", 0) +
 			podJSON("p", `{"priority":100,"containers":[{"name":"a","resources":{"requests":{"cpu":"4"}}}]}`)
 	}
-	const told = "the cluster is of version 1.33: the rules are those of 1.36"
+	const told = "the cluster is of version 1.31: the rules are those of 1.32"
 	for version, want := range map[string]struct {
 		node       string
 		violations int
 		told       bool
-	}{"v1.33.4": {"n2", 2, true}, "v1.36.1": {"n2", 2, false}, "v1.37.0": {"n1", 1, false}} {
+	}{"v1.31.4": {"n2", 2, true}, "v1.33.4": {"n2", 2, false}, "v1.36.1": {"n2", 2, false}, "v1.37.0": {"n1", 1, false}} {
 		_, e := explained(t, input(version), "p")
 		if e.Node != want.node || e.PDBViolations != want.violations || strings.Contains(strings.Join(e.Warnings, "\n"), told) != want.told {
 			t.Errorf("%s: node %s, %d violations, %q", version, e.Node, e.PDBViolations, e.Warnings)

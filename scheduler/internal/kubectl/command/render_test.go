@@ -40,6 +40,9 @@ func render(c *golden.Case) []runtime.Object {
 	for i := range c.CompositePodGroups {
 		objects = append(objects, renderComposite(&c.CompositePodGroups[i]))
 	}
+	for _, n := range c.Namespaces {
+		objects = append(objects, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels}})
+	}
 	for i := range c.PDBs {
 		objects = append(objects, renderBudget(&c.PDBs[i]))
 	}
@@ -71,6 +74,16 @@ func renderPod(p *golden.Pod) *v1.Pod {
 			Containers:   []v1.Container{{Name: "main", Resources: v1.ResourceRequirements{Requests: renderAmounts(p.Requests)}}},
 		},
 		Status: v1.PodStatus{NominatedNodeName: p.NominatedNode},
+	}
+	// A case has these in the JSON of a PodSpec.
+	constraints, err := json.Marshal(golden.Pod{Affinity: p.Affinity, Spread: p.Spread})
+	if err == nil {
+		var spec v1.PodSpec
+		err = json.Unmarshal(constraints, &spec)
+		pod.Spec.Affinity, pod.Spec.TopologySpreadConstraints = spec.Affinity, spec.TopologySpreadConstraints
+	}
+	if err != nil {
+		panic(err)
 	}
 	for _, h := range p.HostPorts {
 		pod.Spec.Containers[0].Ports = append(pod.Spec.Containers[0].Ports, v1.ContainerPort{

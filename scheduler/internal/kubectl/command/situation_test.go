@@ -32,7 +32,8 @@ func explained(t *testing.T, input string, args ...string) (int, *explanation.Ex
 func TestRulesOfTheNearestRelease(t *testing.T) {
 	const spend = `{"apiVersion":"policy/v1","kind":"PodDisruptionBudget","metadata":{"name":%q},"spec":{"selector":{"matchLabels":{"a":"b"}}}}`
 	for version, want := range map[string][2]string{
-		"v1.33.2":           {"1.36", "the cluster is of version 1.33: the rules are those of 1.36"},
+		"v1.31.2":           {"1.32", "the cluster is of version 1.31: the rules are those of 1.32"},
+		"v1.33.2":           {"1.33", ""},
 		"v1.36.0":           {"1.36", ""},
 		"v1.37.2-eks-1a2b3": {"1.37", ""},
 		"v1.38.0-beta.0":    {"1.38", ""},
@@ -194,7 +195,7 @@ func TestFormats(t *testing.T) {
 		}
 	}
 	code, stdout, stderr := run(nil, "version")
-	if code != ExitYes || !strings.HasPrefix(stdout, "kubectl preemption ") || !strings.Contains(stdout, "rules of kube-scheduler 1.36, 1.37 and 1.38") {
+	if code != ExitYes || !strings.HasPrefix(stdout, "kubectl preemption ") || !strings.Contains(stdout, "rules of kube-scheduler 1.32, 1.33, 1.34, 1.35, 1.36, 1.37 and 1.38") {
 		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 }
@@ -211,7 +212,7 @@ func TestCompletion(t *testing.T) {
 		{[]string{"explain", "--example", "node", "n"}, ""},
 		{[]string{"can-evict", "--example", "web"}, "web-1\nweb-2\n"},
 		{[]string{"explain", "-f", "testdata/states.yaml", "-n", "m"}, "ml\n"},
-		{[]string{"explain", "--kubernetes-version", "1.3"}, "1.36\n1.37\n1.38\n"},
+		{[]string{"explain", "--kubernetes-version", "1.3"}, "1.32\n1.33\n1.34\n1.35\n1.36\n1.37\n1.38\n"},
 	} {
 		_, stdout, _ := run(nil, append([]string{"__complete"}, tc.args...)...)
 		if got, _, _ := strings.Cut(stdout, ":4"); got != tc.want {
