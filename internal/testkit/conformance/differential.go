@@ -19,13 +19,21 @@ import (
 // answer differently. Each mismatch is shrunk and printed: as a scenario file,
 // or as a golden case if the preemptor is a group or pods have constraints.
 //
-// Cases without an answer to compare with are set apart and counted.
-func Differential(t *testing.T, release string, judge Judge, n int) {
+// Cases without an answer to compare with are set apart and counted. If families are
+// named, the cases are of those alone.
+func Differential(t *testing.T, release string, judge Judge, n int, families ...string) {
 	t.Helper()
 	const enough = 5 // mismatches to look at in one go
 	d := differential{release: release, judge: judge}
 	counts := map[verdict]int{}
-	for c := range generate.Cases(release, n) {
+	cases := generate.Cases(release, n)
+	if len(families) > 0 {
+		cases = func(yield func(golden.Case) bool) {
+			for i := 0; i < n && yield(generate.Case(uint64(i), families[i%len(families)])); i++ {
+			}
+		}
+	}
+	for c := range cases {
 		v, _, diff := d.compare(&c)
 		counts[v]++
 		switch v {

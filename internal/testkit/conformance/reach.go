@@ -84,6 +84,9 @@ var filters = []reach{
 			return strings.HasPrefix(text, "Unschedulable: ") && strings.Contains(text, ", ")
 		})
 	}},
+	refusal("PodTopologySpread", "Unschedulable: node(s) didn't match pod topology spread"),
+	refusal("InterPodAffinity: affinity", "UnschedulableAndUnresolvable: node(s) didn't match pod affinity"),
+	refusal("InterPodAffinity: anti-affinity", "Unschedulable: node(s) didn't match pod anti-affinity"),
 	{"nominated pods counted in", func(s *situation) bool {
 		return slices.ContainsFunc(s.Pods, func(p golden.Pod) bool { return p.NominatedNode != "" && p.Priority >= s.Preemptor.Priority })
 	}},

@@ -163,7 +163,7 @@ var families = []family{
 		s.groups, s.nodes, s.nominated, s.roomy = span{1, 2}, span{2, 4}, 0.1, 0.3
 		s.podAffinity, s.spread = 0.8, 0.8
 	})},
-	{name: "ownpriority", releases: []string{golden.Release137}, shape: with(func(s *shape) {
+	{name: "ownpriority", weight: 2, releases: []string{golden.Release137}, shape: with(func(s *shape) {
 		s.groups, s.composites, s.chains, s.strays = span{1, 4}, span{0, 4}, 0.6, 0.1
 		s.unlike, s.budgets = 0.4, span{0, 1}
 	})},

@@ -49,7 +49,7 @@ func TestStable(t *testing.T) {
 	for _, c := range cases(20) {
 		h.Write(encode(t, c))
 	}
-	const want = 0xce16c503b665f245
+	const want = 0x2a02f5c131d70619
 	if got := h.Sum64(); got != want {
 		t.Errorf("hash of all cases = %#x, want %#x", got, uint64(want))
 	}

@@ -53,7 +53,7 @@ func TestErrors(t *testing.T) {
 		{"cluster\npdb web expr=(app)\n----\n", `test.txt:2: expr=(app): want (KEY OPERATOR) or (KEY OPERATOR VALUE,VALUE)`},
 		{"preempt h\n----\n", `test.txt:1: preempt needs a cluster, and there is none: put a valid cluster directive before it`},
 		{valid + "preempt\n----\n", `test.txt:6: preempt: the pod's name is missing`},
-		{valid + "preempt h release=1.35\n----\n", `test.txt:6: release=1.35: preemption: unknown release "1.35": want 1.36, 1.37 or 1.38`},
+		{valid + "preempt h release=1.31\n----\n", `test.txt:6: release=1.31: preemption: unknown release "1.31": want 1.32, 1.33, 1.34, 1.35, 1.36, 1.37 or 1.38`},
 		{valid + "select node=n2 h\n----\n", `test.txt:6: select: node=n2 is not in the cluster: name one that is`},
 		{valid + "filter-pdb b\n----\n", `test.txt:6: filter-pdb: no pod b runs in the cluster: name those that do, or none for all of them`},
 		{valid + "update\ndelete pod a\n----\n", `test.txt:7: "delete" is not known here: want add, update, set, remove or nominate`},
