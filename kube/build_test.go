@@ -1,8 +1,6 @@
 package kube_test
 
 import (
-	"time"
-
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,12 +45,3 @@ func nodeWith(name string, allocatable ...string) *v1.Node {
 }
 
 func pointer[T any](x T) *T { return &x }
-
-// waitUntil waits for what other goroutines do, and panics if they do not.
-func waitUntil(done func() bool) {
-	for end := time.Now().Add(time.Minute); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			panic("a minute has passed, and it has not been done")
-		}
-	}
-}

@@ -1,11 +1,10 @@
-// Package kube turns Kubernetes objects into the plain data that package
-// preemption decides on, and leads from a decision back to the objects.
+// Package kube converts Kubernetes objects to the plain data of package preemption, and
+// leads from a decision back to the objects.
 //
-// [Objects] holds what a client or a dump lists; [Objects.State] converts all of
-// it at once. A scheduler that is told of changes one by one converts them one
-// by one, with [Pod], [Node], [DisruptionBudget], [PodGroup] and
-// [CompositePodGroup], or has informers feed a [Tracker]. Every pod and node keeps its Kubernetes object in the
-// field Object; [PodOf] and [NodeOf] return it.
+// [Objects.State] converts a whole list or dump. [Pod], [Node], [Namespace],
+// [DisruptionBudget], [PodGroup] and [CompositePodGroup] convert one object. A [Tracker] keeps
+// a cluster up to date from informers; package client sets those up. [PodOf] and [NodeOf]
+// return the original objects.
 //
 // The numbers are those kube-scheduler uses: requests with init containers,
 // sidecars, overhead, pod-level resources and resizes in progress; a node's
@@ -19,9 +18,7 @@
 //
 // # What fits
 //
-// [Filters] are the library's built-in filters with the whole of a pod's required
-// node affinity in the place of its node selector. They know nothing of affinity
-// between pods, topology spread, volumes or claimed devices; [Unjudged] lists
-// what they overlook in a pod. The module example.com/preemption/scheduler has
-// kube-scheduler's own filters.
+// [Filters] are the library's built-in filters. They do not cover volumes and device claims;
+// [Unjudged] lists what they overlook in a pod. The module example.com/preemption/scheduler
+// has kube-scheduler's own filters for volumes.
 package kube

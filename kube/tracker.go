@@ -26,8 +26,8 @@ import (
 // node may go before its pods, which then count again once it is back.
 //
 // The cluster is always what [Objects.State] makes of the objects as they are by
-// then, in the order in which they came, but for what [preemption.Cluster.Commit]
-// and Nominate have said of them since. An object that is told of again unchanged,
+// then, in the order in which they came, but for what [preemption.Cluster.Commit],
+// Nominate and [Tracker.Assume] have said of them since. An object that is told of again unchanged,
 // as informers do when they resync, changes nothing.
 //
 // It is safe for concurrent use: each kind of object has an informer of its own.
@@ -37,7 +37,9 @@ type Tracker struct {
 	objects map[key]metav1.Object
 	order   map[key]int // of arrival
 	arrived int
-	bound   map[string]map[key]bool // pods by the node they are bound to, which may not be there
+	bound   map[string]map[key]bool // pods by the node they are bound to, which may not be there; "": pending
+	assumed map[key]assumption
+	changed chan struct{}
 	classes *PriorityClasses
 	// wrong is why an object that should be in the cluster is not.
 	wrong map[key]error
@@ -56,7 +58,7 @@ func NewTracker(release preemption.Release) (*Tracker, error) {
 		return nil, err
 	}
 	return &Tracker{cluster: cluster, objects: make(map[key]metav1.Object), order: make(map[key]int), bound: make(map[string]map[key]bool),
-		classes: NewPriorityClasses(nil), wrong: make(map[key]error)}, nil
+		classes: NewPriorityClasses(nil), wrong: make(map[key]error), assumed: make(map[key]assumption), changed: make(chan struct{}, 1)}, nil
 }
 
 // Do calls f with the cluster, which stays as it is meanwhile but for what f does:
@@ -134,7 +136,7 @@ func (t *Tracker) bind(k key, o metav1.Object) {
 			delete(t.bound, node)
 		}
 	}
-	if p, ok := o.(*v1.Pod); ok && p.Spec.NodeName != "" {
+	if p, ok := o.(*v1.Pod); ok {
 		if t.bound[p.Spec.NodeName] == nil {
 			t.bound[p.Spec.NodeName] = make(map[key]bool)
 		}
@@ -167,6 +169,10 @@ func (t *Tracker) follow(o metav1.Object, k key) {
 		t.sync(k)
 	}
 	t.retry()
+	select {
+	case t.changed <- struct{}{}:
+	default:
+	}
 }
 
 // followNode is about a node and the pods on it: they cannot be there without it.
@@ -177,7 +183,7 @@ func (t *Tracker) followNode(name string, k key) {
 			return
 		}
 	}
-	for _, p := range t.inOrder(maps.Keys(t.bound[name])) {
+	for _, p := range slices.Concat(t.inOrder(maps.Keys(t.bound[name])), t.inOrder(maps.Keys(t.assumed))) {
 		t.sync(p)
 	}
 	if t.objects[k] == nil {
@@ -295,6 +301,9 @@ func (t *Tracker) syncPod(k key) error {
 	var err error
 	if o, ok := t.objects[k].(*v1.Pod); ok && !Finished(o) && (o.Spec.NodeName == "" || t.objects[nodeKey(o.Spec.NodeName)] != nil) {
 		p, err = PodForRelease(c.Release(), o, t.classes)
+	}
+	if node := t.assumedNode(k); node != "" && p != nil {
+		p.NodeName = node
 	}
 	if known != nil && p != nil && known.UID == p.UID && c.UpdatePod(p) == nil {
 		return nil

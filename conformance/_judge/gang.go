@@ -34,9 +34,9 @@ func (s *scheduler) judgeGang(ctx context.Context, c *golden.Case) (golden.Answe
 		return golden.Answer{}, s.endless
 	}
 
-	_, status := s.window.PodGroupPostFilter(ctx, framework.NewCycleState(), gang.info, func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
+	_, status := s.window.PodGroupPostFilter(ctx, framework.NewCycleState(), gang.info, schedulingFunc(func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
 		return s.place(ctx, gang.members)
-	})
+	}))
 	switch {
 	case status.IsRejected():
 		reason := strings.Replace(text(status), "pod group preemption: ", "", 1)

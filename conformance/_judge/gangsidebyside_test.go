@@ -126,11 +126,11 @@ func (s *gangSideBySide) timeUpstream(tb testing.TB, t *times) golden.Answer {
 	var placing time.Duration
 	s.preempted = nil
 	start := time.Now()
-	_, status := s.window.PodGroupPostFilter(s.ctx, framework.NewCycleState(), s.theirs.info, func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
+	_, status := s.window.PodGroupPostFilter(s.ctx, framework.NewCycleState(), s.theirs.info, schedulingFunc(func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
 		start := time.Now()
 		defer func() { placing += time.Since(start) }()
 		return s.scheduler.place(ctx, s.theirs.members)
-	})
+	}))
 	t.upstream.add(time.Since(start)-placing, 1)
 	if !status.IsSuccess() || s.preempted == nil {
 		tb.Fatalf("the scheduler: %v", status)

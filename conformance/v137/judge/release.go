@@ -55,6 +55,8 @@ func (s *scheduler) intercept(plugin *defaultpreemption.DefaultPreemption) {
 	}
 }
 
+func schedulingFunc(place fwk.PodGroupSchedulingFunc) fwk.PodGroupSchedulingFunc { return place }
+
 func podGroupInfo(group *schedulingv1beta1.PodGroup) *framework.PodGroupInfo {
 	return &framework.PodGroupInfo{Namespace: group.Namespace, Name: group.Name, Type: fwk.PodGroupKeyType, PodGroup: group}
 }

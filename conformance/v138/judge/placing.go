@@ -36,8 +36,8 @@ func Place(c golden.Case) (answer golden.Answer, places map[string]string, err e
 	if err != nil {
 		return golden.Answer{}, nil, err
 	}
-	if s.cyclic {
-		return golden.Answer{}, nil, errEndless
+	if s.endless != nil {
+		return golden.Answer{}, nil, s.endless
 	}
 	return s.placeGang(ctx, &c)
 }
@@ -53,9 +53,9 @@ func (s *scheduler) placeGang(ctx context.Context, c *golden.Case) (answer golde
 		return golden.Answer{}, nil, err
 	}
 	state := framework.NewCycleState()
-	look := groups.BuildPodGroupSchedulingFunc(s.framework, state, queued)
+	look := groups.BuildPodGroupSchedulingFunc(s.framework, queued)
 
-	found, status := look(ctx)
+	found, status := look(ctx, state)
 	switch {
 	case status.IsSuccess():
 		return golden.Answer{Outcome: golden.Fits}, placesOf(found), nil
@@ -65,9 +65,9 @@ func (s *scheduler) placeGang(ctx context.Context, c *golden.Case) (answer golde
 
 	// The scheduler hands the plugin the search itself; what it finds is kept.
 	var placed *fwk.PodGroupAssignments
-	_, status = s.window.PodGroupPostFilter(ctx, state, queued, func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
+	_, status = s.window.PodGroupPostFilter(ctx, state, queued, func(ctx context.Context, state fwk.PodGroupCycleState) (*fwk.PodGroupAssignments, *fwk.Status) {
 		var status *fwk.Status
-		placed, status = look(ctx)
+		placed, status = look(ctx, state)
 		return placed, status
 	})
 	switch {

@@ -90,6 +90,12 @@ func (n nominator) NominatedPodsForNode(_ klog.Logger, node string) []fwk.PodInf
 	return n.Nominator.NominatedPodsForNode(node)
 }
 
+func schedulingFunc(place func(context.Context) (*fwk.PodGroupAssignments, *fwk.Status)) fwk.PodGroupSchedulingFunc {
+	return func(ctx context.Context, _ fwk.PodGroupCycleState) (*fwk.PodGroupAssignments, *fwk.Status) {
+		return place(ctx)
+	}
+}
+
 func podGroupInfo(group *schedulingv1beta1.PodGroup) *framework.PodGroupInfo {
 	return framework.NewPodGroupInfo(fwk.NewGenericPodGroup(group))
 }

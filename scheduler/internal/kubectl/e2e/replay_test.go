@@ -129,7 +129,7 @@ func (p prediction) check(t *testing.T, r *recording) {
 
 // fixedLater are recordings of upstream bugs that later patches fix. The rules of a release are
 // those of its latest patch, so these must differ.
-var fixedLater = []string{"v1.34.3/rule_namespace_selector"}
+var fixedLater = []string{"v1.33.4/rule_sidecar_ports", "v1.34.3/rule_namespace_selector"}
 
 func TestReplay(t *testing.T) {
 	files, _ := filepath.Glob(filepath.Join(*recordings, "*", "*.json.gz")) // the pattern is valid

@@ -1,0 +1,74 @@
+// Scheduler is a small Kubernetes scheduler that preempts. It schedules the pods whose
+// spec.schedulerName is its name. docs/writing-a-scheduler.md walks through it.
+//
+//	go run ./examples/scheduler -kubeconfig ~/.kube/config
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"example.com/preemption"
+	"example.com/preemption/kube/client"
+)
+
+func main() {
+	kubeconfig := flag.String("kubeconfig", "", "the kubeconfig `file`; without it, the service account of the pod that it runs in")
+	name := flag.String("name", "example-scheduler", "the spec.schedulerName of the pods to schedule")
+	flag.Parse()
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := run(ctx, *kubeconfig, *name); err != nil && ctx.Err() == nil {
+		fmt.Fprintln(os.Stderr, "scheduler:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, kubeconfig, name string) error {
+	if kubeconfig == "" && os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
+		return errors.New("outside a cluster, give -kubeconfig")
+	}
+	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	if err != nil {
+		return err
+	}
+	config.QPS, config.Burst = 50, 100
+	clientset, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return err
+	}
+	s, err := newScheduler(ctx, clientset, name, slog.Default())
+	if err != nil {
+		return err
+	}
+	s.run(ctx)
+	return nil
+}
+
+// newScheduler returns once it knows the whole cluster.
+func newScheduler(ctx context.Context, clientset kubernetes.Interface, name string, log *slog.Logger) (*scheduler, error) {
+	version, err := clientset.Discovery().ServerVersion()
+	if err != nil {
+		return nil, err
+	}
+	release, err := preemption.ParseRelease(version.GitVersion)
+	if err != nil {
+		log.Warn("following the newest known release", "error", err)
+	}
+	tracker, err := client.Watch(ctx, clientset, release)
+	if err != nil {
+		return nil, err
+	}
+	log.Info("scheduling", "name", name, "release", release)
+	return &scheduler{name: name, clientset: clientset, tracker: tracker, evaluator: newEvaluator(), log: log}, nil
+}

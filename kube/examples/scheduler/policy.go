@@ -1,0 +1,38 @@
+package main
+
+import (
+	"cmp"
+
+	"example.com/preemption"
+)
+
+func newEvaluator() *preemption.Evaluator {
+	return &preemption.Evaluator{
+		Filters: append(preemption.DefaultFilters(), reservedNodes),
+		Orders:  []preemption.Order{preemption.LowestHighestPriority, preemption.FewestPods, fewestUnowned},
+		Budgets: preemption.BudgetsRespected,
+	}
+}
+
+// reservedNodes keeps a node with this label for the namespace that the label names.
+var reservedNodes = preemption.NodeFilter("Reserved", func(pod *preemption.Pod, node *preemption.Node) preemption.Status {
+	if namespace, ok := node.Labels["example.com/reserved-for"]; ok && namespace != pod.Namespace {
+		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were reserved"}}
+	}
+	return preemption.Status{}
+})
+
+// fewestUnowned prefers victims that a controller will replace.
+var fewestUnowned = preemption.Order{
+	Name:    "fewest pods without a controller",
+	Compare: func(a, b *preemption.Candidate) int { return cmp.Compare(unowned(a), unowned(b)) },
+}
+
+func unowned(c *preemption.Candidate) (n int) {
+	for _, p := range c.Pods() {
+		if p.Owner.Kind == "" {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,97 @@
+package kube_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+)
+
+func trackerOf(t *testing.T, objects ...metav1.Object) *kube.Tracker {
+	t.Helper()
+	tracker, err := kube.NewTracker(preemption.ReleaseNewest)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, o := range objects {
+		tracker.OnAdd(o, false)
+	}
+	return tracker
+}
+
+func TestPendingAndAssume(t *testing.T) {
+	node, low, gated, foreign := nodeWith("n", "pods", "9"), podOn("", "low", 1), podOn("", "gated", 9), podOn("", "foreign", 9)
+	gated.Spec.SchedulingGates, foreign.Spec.SchedulerName = []v1.PodSchedulingGate{{Name: "wait"}}, "other"
+	tracker := trackerOf(t, node, low, podOn("", "high", 5), podOn("n", "bound", 9), gated, foreign)
+	expect := func(when, want string) []*preemption.Pod {
+		t.Helper()
+		pending := tracker.Pending(v1.DefaultSchedulerName)
+		if got := fmt.Sprint(pending); got != want || tracker.Err() != nil {
+			t.Fatalf("%s: pending %s, %v; want %s", when, got, tracker.Err(), want)
+		}
+		return pending
+	}
+	pod := expect("at first", "[default/high default/low]")[1]
+	select {
+	case <-tracker.Changed():
+	default:
+		t.Error("no change is reported")
+	}
+
+	if err := tracker.Assume(pod, "n"); err != nil {
+		t.Fatal(err)
+	}
+	tracker.OnUpdate(nil, low.DeepCopy())
+	expect("assumed, and reported pending once more", "[default/high]")
+	if err := tracker.Assume(pod, "n"); !errors.Is(err, preemption.ErrStale) {
+		t.Errorf("assumed twice: %v", err)
+	}
+	tracker.Forget(pod)
+	expect("forgotten", "[default/high default/low]")
+
+	if err := tracker.Assume(pod, "n"); err != nil {
+		t.Fatal(err)
+	}
+	tracker.OnDelete(node)
+	expect("its node is gone", "[default/high default/low]")
+	tracker.Do(func(c *preemption.Cluster) {
+		if len(c.Nodes()) > 0 {
+			t.Error("the assumed pod keeps its node in the cluster")
+		}
+	})
+}
+
+func TestForgetUndoesAnEviction(t *testing.T) {
+	budget := &policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"},
+		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 2},
+	}
+	tracker := trackerOf(t, nodeWith("n", "cpu", "2", "pods", "9"), budget,
+		podOn("n", "a", 0, "cpu", "1"), podOn("n", "b", 0, "cpu", "1"), podOn("", "urgent", 9, "cpu", "2"))
+	tracker.Do(func(c *preemption.Cluster) {
+		r, err := new(preemption.Evaluator).Preempt(t.Context(), c, c.Pod("default", "urgent"))
+		if err == nil {
+			err = c.Commit(r)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
+	tracker.Forget(&preemption.Pod{Namespace: "default", Name: "b", UID: "uid-b"})
+	tracker.Do(func(c *preemption.Cluster) {
+		a, b, pdb := c.Pod("default", "a"), c.Pod("default", "b"), c.DisruptionBudgets()[0]
+		if a.Termination != preemption.TerminatingByPreemption || b.Termination != preemption.NotTerminating {
+			t.Errorf("a terminates: %v, b: %v; want only a", a.Termination, b.Termination)
+		}
+		if pdb.Allowed != 1 || fmt.Sprint(pdb.Disrupted) != "[a]" {
+			t.Errorf("the PDB allows %d and lists %v; want 1 and a", pdb.Allowed, pdb.Disrupted)
+		}
+	})
+}
