@@ -249,6 +249,16 @@ func (c *cluster) awaitRunning(prefix string, n int) {
 	})
 }
 
+// awaitHeld waits until a pod is pending for a reason.
+func (c *cluster) awaitHeld(pod, reason string) {
+	c.t.Helper()
+	c.await(fmt.Sprintf("%s to be pending with %q", pod, reason), func() bool {
+		return len(c.names(pod, func(p v1.Pod) bool {
+			return slices.ContainsFunc(p.Status.Conditions, func(x v1.PodCondition) bool { return strings.Contains(x.Message, reason) })
+		})) > 0
+	})
+}
+
 func (c *cluster) awaitEvent(pod, text string) {
 	c.t.Helper()
 	c.await(fmt.Sprintf("an event of %s with %q", pod, text), func() bool {

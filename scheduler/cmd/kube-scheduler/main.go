@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/util/compatibility"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/kubernetes"
@@ -20,10 +19,8 @@ import (
 	_ "k8s.io/component-base/metrics/prometheus/version"
 	"k8s.io/component-base/version/verflag"
 	"k8s.io/klog/v2"
-	configv1 "k8s.io/kube-scheduler/config/v1"
 	"k8s.io/kubernetes/cmd/kube-scheduler/app"
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
-	"sigs.k8s.io/yaml"
 
 	"example.com/preemption/scheduler/internal/preflight"
 	"example.com/preemption/scheduler/plugin"
@@ -45,6 +42,9 @@ func main() {
 		verflag.PrintAndExitIfRequested()
 		if !command.Flags().Changed("write-config-to") {
 			if found, err = adapt(command); err != nil {
+				return err
+			}
+			if err := checkProfiles(command.Flags().Lookup("config").Value.String()); err != nil {
 				return err
 			}
 		}
@@ -79,28 +79,4 @@ func adapt(command *cobra.Command) (preflight.Result, error) {
 		v.SetMinCompatibilityVersion(found.Emulated)
 	}
 	return found, err
-}
-
-// readConfig returns the kubeconfig that a configuration names, and reports bad arguments of
-// the plugin before any server is asked. It applies no defaults: these depend on the gates.
-func readConfig(file string) (kubeconfig string, err error) {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return "", err
-	}
-	var config configv1.KubeSchedulerConfiguration
-	if err := yaml.Unmarshal(data, &config); err != nil {
-		return "", err
-	}
-	for i, profile := range config.Profiles {
-		for _, c := range profile.PluginConfig {
-			if c.Name != plugin.Name {
-				continue
-			}
-			if _, err := plugin.PolicyOf(&runtime.Unknown{Raw: c.Args.Raw}); err != nil {
-				return "", fmt.Errorf("profiles[%d]: plugin %s: %w", i, plugin.Name, err)
-			}
-		}
-	}
-	return config.ClientConnection.Kubeconfig, nil
 }

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -86,7 +85,7 @@ func TestOnControlPlane(t *testing.T) {
 		}))
 		c.start("", sample(t, respected...), patient...)
 		c.awaitRunning("urgent", 1)
-		c.awaitEvent(c.names("urgent", func(p v1.Pod) bool { return !running(p) })[0], protected)
+		c.awaitHeld("urgent", protected)
 		c.wantRunning("web", 3)
 	})
 
@@ -99,6 +98,8 @@ func TestOnControlPlane(t *testing.T) {
 			}
 		}
 		fails(c.in(t).start("", sample(t), "--feature-gates=GenericWorkload=true"), "feature gate GenericWorkload")
+		fails(c.start("", sample(t, "budgets: AsUpstream", "budgets: Respected", "- name: DefaultPreemption", "- name: ImageLocality")),
+			"DefaultPreemption would evict the pods that Preemption protects")
 		c.Kubectl(t, "", "create", "serviceaccount", "nobody")
 		nobody := c.KubeconfigFor(t, c.Kubectl(t, "", "create", "token", "nobody"))
 		fails(c.start("", sample(t)+"clientConnection: {kubeconfig: "+nobody+"}"), "may not list and watch namespaces, nodes,")
@@ -113,14 +114,14 @@ func TestOnControlPlane(t *testing.T) {
 		c.urgent("urgent-a")
 		c.pod(podSpec{name: "urgent-b", priority: 30, cpu: 1, scheduler: "second"})
 		leader := c.start("", config, patient...)
-		c.awaitEvent("urgent-b", protected)
+		c.awaitHeld("urgent-b", protected)
 		c.start("", config, patient...)
 		c.awaitRunning("urgent", 1)
 
 		leader.Stop()
 		c.check(c.client.CoordinationV1().Leases("kube-system").Delete(t.Context(), schedulerName, metav1.DeleteOptions{}))
 		c.urgent("urgent-c")
-		c.awaitEvent("urgent-c", protected)
+		c.awaitHeld("urgent-c", protected)
 		c.wantRunning("web", 3)
 
 		c.check(c.client.PolicyV1().PodDisruptionBudgets(namespace).Delete(t.Context(), "web", metav1.DeleteOptions{}))

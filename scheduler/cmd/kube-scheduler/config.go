@@ -1,0 +1,81 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/klog/v2"
+	configv1 "k8s.io/kube-scheduler/config/v1"
+	"k8s.io/kubernetes/cmd/kube-scheduler/app/options"
+	"k8s.io/kubernetes/pkg/features"
+	schedulerconfig "k8s.io/kubernetes/pkg/scheduler/apis/config"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
+	"sigs.k8s.io/yaml"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/plugin"
+)
+
+// readConfig returns the kubeconfig that a configuration names, and reports bad arguments of
+// the plugin before any server is asked. It applies no defaults: these depend on the gates.
+func readConfig(file string) (kubeconfig string, err error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	var config configv1.KubeSchedulerConfiguration
+	if err := yaml.Unmarshal(data, &config); err != nil {
+		return "", err
+	}
+	for i, profile := range config.Profiles {
+		for _, c := range profile.PluginConfig {
+			if c.Name != plugin.Name {
+				continue
+			}
+			if _, err := plugin.PolicyOf(&runtime.Unknown{Raw: c.Args.Raw}); err != nil {
+				return "", fmt.Errorf("profiles[%d]: plugin %s: %w", i, plugin.Name, err)
+			}
+		}
+	}
+	return config.ClientConnection.Kubeconfig, nil
+}
+
+// checkProfiles refuses a profile that protects pods and leaves DefaultPreemption enabled.
+func checkProfiles(file string) error {
+	if file == "" {
+		return nil
+	}
+	config, err := options.LoadConfigFromFile(klog.Background(), file)
+	if err != nil {
+		return err
+	}
+	for _, profile := range config.Profiles {
+		plugins := profile.Plugins
+		if !runsUpstream(plugins, plugins.PostFilter) &&
+			!(utilfeature.DefaultFeatureGate.Enabled(features.GenericWorkload) && runsUpstream(plugins, plugins.PodGroupPostFilter)) {
+			continue
+		}
+		for _, c := range profile.PluginConfig {
+			if c.Name != plugin.Name {
+				continue
+			}
+			// readConfig has reported bad arguments.
+			if p, _ := plugin.PolicyOf(c.Args); p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil {
+				return fmt.Errorf("%s: profile %s: %s would evict the pods that %s protects: disable it under plugins.multiPoint",
+					file, profile.SchedulerName, names.DefaultPreemption, plugin.Name)
+			}
+		}
+	}
+	return nil
+}
+
+// runsUpstream reports whether DefaultPreemption runs at an extension point.
+func runsUpstream(all *schedulerconfig.Plugins, point schedulerconfig.PluginSet) bool {
+	has := func(list []schedulerconfig.Plugin) bool {
+		return slices.ContainsFunc(list, func(p schedulerconfig.Plugin) bool { return p.Name == names.DefaultPreemption || p.Name == "*" })
+	}
+	return has(point.Enabled) || has(all.MultiPoint.Enabled) && !has(point.Disabled)
+}
