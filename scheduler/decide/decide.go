@@ -80,7 +80,7 @@ func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *up
 		features:  features,
 		evaluator: evaluator,
 		options:   options,
-		profile:   profile{handle: handle},
+		profile:   profile{handle: handle, features: features},
 		evictions: evictions{executor: executor},
 		held:      heldPods{pods: map[types.UID]heldPod{}},
 		state:     state,

@@ -19,9 +19,9 @@ type events struct {
 }
 
 type changes struct {
-	// The names of budgets and groups that changed.
-	budgets, groups, composites map[types.NamespacedName]bool
-	claims                      []claim
+	// The names of the objects that changed.
+	budgets, groups, composites, namespaces map[types.NamespacedName]bool
+	claims                                  []claim
 }
 
 // A claim says that a pod is nominated to a node, or not any more, by what
@@ -46,6 +46,7 @@ func noChanges() changes {
 		budgets:    map[types.NamespacedName]bool{},
 		groups:     map[types.NamespacedName]bool{},
 		composites: map[types.NamespacedName]bool{},
+		namespaces: map[types.NamespacedName]bool{},
 	}
 }
 

@@ -84,19 +84,12 @@ func (f *profileFilter) Monotone() bool {
 		switch {
 		case ofNode.Has(name) || name == names.VolumeRestrictions || name == names.NodeResourcesFit:
 			return false
-		case name == names.InterPodAffinity:
-			return wantsCompany(f.pod)
 		case name == names.PodTopologySpread:
 			// Members of a group on other nodes raise the minimum.
 			return f.state.features.EnableGenericWorkload
 		}
 		return true
 	})
-}
-
-func wantsCompany(p *v1.Pod) bool {
-	a := p.Spec.Affinity
-	return a != nil && a.PodAffinity != nil && len(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0
 }
 
 func (f *profileFilter) Begin(n *preemption.Node) (preemption.DryRun, error) {

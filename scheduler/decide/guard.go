@@ -2,6 +2,7 @@ package decide
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -86,16 +87,18 @@ func (g *guard) respects() bool { return g.budgetPolicy == preemption.BudgetsRes
 // A hold says what protects victims, and so what has to change.
 type hold struct {
 	rules   sets.Set[Rule]
-	budgets sets.Set[*ledger.Budget]
-	until   time.Time // when the first run time is over
+	budgets sets.Set[*ledger.Budget] // those that are exceeded
+	watched sets.Set[*ledger.Budget] // those whose change may allow other victims
+	until   time.Time                // when the first run time is over
 }
 
 func (h *hold) add(rule Rule, until time.Time, budgets ...*ledger.Budget) {
 	if h.rules == nil {
-		h.rules, h.budgets = sets.New[Rule](), sets.New[*ledger.Budget]()
+		h.rules, h.budgets, h.watched = sets.New[Rule](), sets.New[*ledger.Budget](), sets.New[*ledger.Budget]()
 	}
 	h.rules.Insert(rule)
 	h.budgets.Insert(budgets...)
+	h.watched.Insert(budgets...)
 	if !until.IsZero() && (h.until.IsZero() || until.Before(h.until)) {
 		h.until = until
 	}
@@ -108,6 +111,7 @@ func (g *guard) note(h hold) (reasons []string) {
 	for rule := range h.rules {
 		g.held.add(rule, h.until, h.budgets.UnsortedList()...)
 	}
+	maps.Copy(g.held.watched, h.watched)
 	for b := range h.budgets {
 		reasons = append(reasons, preemption.ReasonProtectedBy+b.Name().String())
 	}
@@ -156,6 +160,11 @@ func (g *guard) classify(victims [][]*v1.Pod) *protection {
 		if p.rules[i] = rule; rule != noRule {
 			p.holds[rule].add(rule, until, exceeded...)
 		}
+	}
+	// Other victims than those over budget may become available first.
+	if h := &p.holds[RuleBudgets]; len(h.rules) > 0 {
+		h.until = p.holds[RuleMinRunTime].until
+		h.watched.Insert(slices.Collect(tally.Budgets())...)
 	}
 	return p
 }

@@ -8,9 +8,11 @@ import (
 
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
+	corelisters "k8s.io/client-go/listers/core/v1"
 	policylisters "k8s.io/client-go/listers/policy/v1"
 	schedulingv1alpha3 "k8s.io/client-go/listers/scheduling/v1alpha3"
 	schedulingv1beta1 "k8s.io/client-go/listers/scheduling/v1beta1"
@@ -21,11 +23,12 @@ import (
 	"example.com/preemption/scheduler/internal/ledger"
 )
 
-// objects are the budgets and groups, by informers.
+// objects are the budgets, groups and namespaces, by informers.
 type objects struct {
 	budgets    policylisters.PodDisruptionBudgetLister
 	groups     schedulingv1beta1.PodGroupLister           // nil: the scheduler does not know them
 	composites schedulingv1alpha3.CompositePodGroupLister // likewise
+	namespaces corelisters.NamespaceLister
 
 	// corrected, if not nil, replaces the informer's budgets; applied is what the cluster
 	// has of them.
@@ -43,6 +46,11 @@ func newObjects(f informers.SharedInformerFactory, features feature.Features, e 
 	budgets := f.Policy().V1().PodDisruptionBudgets()
 	o.budgets = budgets.Lister()
 	_, err := budgets.Informer().AddEventHandler(e.names(func(c *changes) map[types.NamespacedName]bool { return c.budgets }))
+	if err == nil {
+		namespaces := f.Core().V1().Namespaces()
+		o.namespaces = namespaces.Lister()
+		_, err = namespaces.Informer().AddEventHandler(e.names(func(c *changes) map[types.NamespacedName]bool { return c.namespaces }))
+	}
 	if err == nil && features.EnableGenericWorkload {
 		groups := f.Scheduling().V1beta1().PodGroups()
 		o.groups = groups.Lister()
@@ -54,7 +62,7 @@ func newObjects(f informers.SharedInformerFactory, features feature.Features, e 
 		_, err = composites.Informer().AddEventHandler(e.names(func(c *changes) map[types.NamespacedName]bool { return c.composites }))
 	}
 	if err != nil {
-		return o, fmt.Errorf("budgets and groups: %w", err)
+		return o, fmt.Errorf("budgets, groups and namespaces: %w", err)
 	}
 	o.forget()
 	return o, nil
@@ -64,33 +72,29 @@ func newObjects(f informers.SharedInformerFactory, features feature.Features, e 
 func (o *objects) forget() {
 	o.charged, o.applied = nil, nil
 	o.known = map[types.NamespacedName]*policyv1.PodDisruptionBudget{}
-	o.has = map[string]map[types.NamespacedName]bool{"budget": {}, "group": {}, "composite": {}}
+	o.has = map[string]map[types.NamespacedName]bool{"budget": {}, "group": {}, "composite": {}, "namespace": {}}
 }
 
-// all returns the names of all there are.
-func (o *objects) all() (budgets, groups, composites map[types.NamespacedName]bool) {
-	budgets, groups, composites = map[types.NamespacedName]bool{}, map[types.NamespacedName]bool{}, map[types.NamespacedName]bool{}
-	// Listers of informers do not fail.
-	list, _ := o.budgets.List(labels.Everything())
-	for _, b := range list {
-		budgets[types.NamespacedName{Namespace: b.Namespace, Name: b.Name}] = true
-	}
+// noteAll notes the names of all there are.
+func (o *objects) noteAll(noted *changes) {
+	noteListed(noted.budgets, o.budgets.List)
+	noteListed(noted.namespaces, o.namespaces.List)
 	if o.groups != nil {
-		list, _ := o.groups.List(labels.Everything())
-		for _, g := range list {
-			groups[types.NamespacedName{Namespace: g.Namespace, Name: g.Name}] = true
-		}
+		noteListed(noted.groups, o.groups.List)
 	}
 	if o.composites != nil {
-		list, _ := o.composites.List(labels.Everything())
-		for _, g := range list {
-			composites[types.NamespacedName{Namespace: g.Namespace, Name: g.Name}] = true
-		}
+		noteListed(noted.composites, o.composites.List)
 	}
-	return budgets, groups, composites
 }
 
-// apply makes the budgets and groups of those names what the informers say.
+func noteListed[T metav1.Object](names map[types.NamespacedName]bool, list func(labels.Selector) ([]T, error)) {
+	all, _ := list(labels.Everything()) // listers of informers do not fail
+	for _, x := range all {
+		names[types.NamespacedName{Namespace: x.GetNamespace(), Name: x.GetName()}] = true
+	}
+}
+
+// apply makes the objects of those names what the informers say.
 func (o *objects) apply(c *preemption.Cluster, noted *changes) error {
 	if o.corrected != nil {
 		noted.budgets = o.corrections()
@@ -105,6 +109,15 @@ func (o *objects) apply(c *preemption.Cluster, noted *changes) error {
 	}, c.SetBudget, c.RemoveBudget)
 	if err == nil && len(noted.budgets) > 0 {
 		o.charge(c)
+	}
+	if err == nil {
+		err = apply(o, "namespace", noted.namespaces, func(_, name string) (*preemption.Namespace, error) {
+			n, err := o.namespaces.Get(name)
+			if err != nil {
+				return nil, err
+			}
+			return kube.Namespace(n), nil
+		}, c.SetNamespace, func(_, name string) error { return c.RemoveNamespace(name) })
 	}
 	if err == nil && o.groups != nil {
 		err = apply(o, "group", noted.groups, func(ns, name string) (*preemption.PodGroup, error) {

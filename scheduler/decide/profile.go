@@ -13,6 +13,7 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 	v1helper "k8s.io/kubernetes/pkg/apis/core/v1/helper"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"example.com/preemption"
@@ -20,8 +21,9 @@ import (
 
 // profile is what has to be known about the plugins of the scheduler's profile.
 type profile struct {
-	handle fwk.Handle
-	once   sync.Once
+	handle   fwk.Handle
+	features feature.Features
+	once     sync.Once
 	// plugins are the Filter plugins in their order.
 	plugins []string
 	listed  bool
@@ -75,7 +77,7 @@ func (p *profile) filters(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod
 		if skipped.Has(name) {
 			continue
 		}
-		if builtin := p.builtin(name, pod); builtin != nil {
+		if builtin := p.builtin(name, pod, s); builtin != nil {
 			filters = append(filters, builtin)
 			f.skip = f.skip.Union(sets.New(name))
 		} else {
@@ -93,7 +95,7 @@ func (p *profile) inOrder(rest *profileFilter) []preemption.Filter {
 		switch {
 		case rest.cycle.GetSkipFilterPlugins().Has(name):
 		case rest.skip.Has(name):
-			filters, run = append(filters, p.builtin(name, rest.pod)), nil
+			filters, run = append(filters, p.builtin(name, rest.pod, rest.state)), nil
 		default:
 			if run == nil {
 				run = new(*rest)
@@ -108,11 +110,26 @@ func (p *profile) inOrder(rest *profileFilter) []preemption.Filter {
 }
 
 // builtin returns the library's filter that treats the pod as the plugin does, or nil.
-func (p *profile) builtin(plugin string, pod *v1.Pod) preemption.Filter {
-	if plugin == names.NodeResourcesFit && p.fits(pod) {
+func (p *profile) builtin(plugin string, pod *v1.Pod, s *state) preemption.Filter {
+	switch {
+	case plugin == names.NodeResourcesFit && p.fits(pod):
 		return preemption.NodeResources()
+	case plugin == names.NodePorts && len(s.sharedPorts) == 0: // the plugin frees a shared port with its first pod
+		return preemption.NodePorts()
+	case plugin == names.InterPodAffinity:
+		return preemption.InterPodAffinity()
+	case plugin == names.PodTopologySpread && p.spreads(pod):
+		return preemption.PodTopologySpread()
 	}
 	return nil
+}
+
+// spreads reports whether the library's filter spreads the pod as PodTopologySpread does. A pod
+// without constraints gets the profile's defaults, which the library does not know.
+func (p *profile) spreads(pod *v1.Pod) bool {
+	constraints := pod.Spec.TopologySpreadConstraints
+	return len(constraints) > 0 && (p.features.EnableMatchLabelKeysInPodTopologySpread ||
+		!slices.ContainsFunc(constraints, func(c v1.TopologySpreadConstraint) bool { return len(c.MatchLabelKeys) > 0 }))
 }
 
 // fits reports whether the library's filter of resources judges the pod as

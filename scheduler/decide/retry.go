@@ -55,7 +55,7 @@ func (h *heldPods) due(waiting func(*v1.Pod) bool, budgets func() *ledger.Budget
 			continue
 		}
 		changed := !p.hold.until.IsZero() && !now.Before(p.hold.until)
-		for b := range p.hold.budgets {
+		for b := range p.hold.watched {
 			changed = changed || budgets().Get(b.Name()) != b
 		}
 		if changed {

@@ -39,6 +39,7 @@ type state struct {
 	nominees    map[types.UID]*nominee
 	nominatedTo map[string][]types.UID // by node, those of nominees
 	preemptor   types.UID              // is left out of the nominees
+	sharedPorts map[string]bool        // nodes on which two pods have, or had, the same host port
 }
 
 type nodeState struct {
@@ -84,7 +85,7 @@ func (s *state) follow(preemptor types.UID) (err error) {
 		if err := s.build(list); err != nil {
 			return err
 		}
-		noted.budgets, noted.groups, noted.composites = s.objects.all()
+		s.objects.noteAll(&noted)
 		claims = append(slices.Clip(claims), s.listed()...)
 	} else if err := s.followNodes(list); err != nil {
 		return err
@@ -114,6 +115,7 @@ func (s *state) build(list []fwk.NodeInfo) error {
 	s.nodes = make(map[string]*nodeState, len(list))
 	s.pods = make(map[types.UID]*podState)
 	s.aliased = make(map[types.UID]bool)
+	s.sharedPorts = make(map[string]bool)
 	s.generations = make([]int64, len(list))
 	s.objects.forget()
 
@@ -143,6 +145,7 @@ func (s *state) build(list []fwk.NodeInfo) error {
 			n.pods = append(n.pods, p.object.UID)
 			in.Pods = append(in.Pods, p.pod)
 		}
+		s.countPorts(info)
 	}
 	cluster, err := preemption.NewCluster(in)
 	if err != nil {
@@ -216,6 +219,7 @@ func (s *state) removeNodes(list []fwk.NodeInfo) error {
 			return err
 		}
 		delete(s.nodes, name)
+		delete(s.sharedPorts, name)
 	}
 	return nil
 }
@@ -296,7 +300,22 @@ func (s *state) updateNode(info fwk.NodeInfo) error {
 			return err
 		}
 	}
+	s.countPorts(info)
 	return nil
+}
+
+// countPorts notes whether the node's set of host ports differs from its pods' ports, which
+// takes pods that were bound past the scheduler.
+func (s *state) countPorts(info fwk.NodeInfo) {
+	name, ports := info.Node().Name, 0
+	for _, uid := range s.nodes[name].pods {
+		ports += len(s.pods[uid].pod.HostPorts)
+	}
+	if ports == info.GetUsedPorts().Len() {
+		delete(s.sharedPorts, name)
+	} else {
+		s.sharedPorts[name] = true
+	}
 }
 
 // setPod makes a pod on a node what the snapshot says.

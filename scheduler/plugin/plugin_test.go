@@ -103,8 +103,9 @@ type setup struct {
 func newBench(t testing.TB, s setup, preemptor *v1.Pod) *bench {
 	t.Helper()
 	metrics.Register()
-	b := &bench{t: t, factory: informers.NewSharedInformerFactory(fake.NewClientset(), 0), snapshot: schedulercache.NewSnapshot(s.pods, s.nodes), nominated: nominator{}, logger: klog.Background()}
-	b.client, b.activated = fake.NewSimpleClientset(), make(activator, 100)
+	client := fake.NewSimpleClientset()
+	b := &bench{t: t, factory: informers.NewSharedInformerFactory(client, 0), snapshot: schedulercache.NewSnapshot(s.pods, s.nodes), nominated: nominator{}, logger: klog.Background()}
+	b.client, b.activated = client, make(activator, 100)
 	ctx, stop := context.WithCancel(context.Background())
 	t.Cleanup(stop)
 	var groups schedulercache.Cache

@@ -353,11 +353,12 @@ func TestFailedEvictionNoLongerCounts(t *testing.T) {
 			b.client.PrependReactor("delete", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 				return !failed.Swap(true), nil, errors.New("injected")
 			})
-			if node, _ := b.schedule(urgent("a")); node != "" {
+			b.fatal(errors.Join(b.pods.Add(urgent("a")), b.pods.Add(urgent("b"))))
+			if node, _, _ := b.postFilter(urgent("a")); node != "" {
 				b.wantActivated("a")
 			}
 			b.nominated["n1"] = []*v1.Pod{pod("rival", "", 200, 2000, 0)}
-			if node, status := b.schedule(urgent("b")); node != "n2" {
+			if node, status, _ := b.postFilter(urgent("b")); node != "n2" {
 				t.Errorf("async %t: node %q, %v, want n2", async, node, status)
 			}
 		})
@@ -384,6 +385,32 @@ func TestHeldBackPodIsRetried(t *testing.T) {
 			b.wantEvicts(urgent("a"), "n1", "web-1")
 		})
 	}
+	t.Run("another PDB recovers", func(t *testing.T) {
+		// Only both and db make room. The event names web, which the less important pod uses up.
+		both := ready(pod("both", "n1", 11, 1000, 1), "web")
+		both.Labels["tier"] = "db"
+		db, tier := pod("db", "n1", 12, 1000, 1), func(allowed int32) *policyv1.PodDisruptionBudget {
+			b := pdb("db", 2, allowed)
+			b.Spec.Selector.MatchLabels = map[string]string{"tier": "db"}
+			return b
+		}
+		ready(db, "db").Labels["tier"] = "db"
+		b := newPolicyBench(t, setup{args: Args{Budgets: BudgetsRespected, Victims: VictimsBest}, nodes: []*v1.Node{node("n1", 2001)},
+			pods: []*v1.Pod{ready(pod("tiny", "n1", 10, 1, 1), "web"), both, db}, budgets: []*policyv1.PodDisruptionBudget{pdb("web", 2, 1), tier(1)}})
+		b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+		b.fatal(b.pdbs.Update(tier(2)))
+		b.wantActivated("a")
+		b.wantEvicts(urgent("a"), "n1", "both", "db")
+	})
+	t.Run("another victim's run time is over", func(t *testing.T) {
+		s := guarded()
+		s.args.MinRunTime, s.nodes, s.pods = "3s", []*v1.Node{node("n1", 4000)}, []*v1.Pod{s.pods[0], pod("young", "n1", 10, 2000, 0)}
+		b := newPolicyBench(t, s)
+		s.pods[1].Status.StartTime.Time = time.Now()
+		b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+		b.wantActivated("a")
+		b.wantEvicts(urgent("a"), "n1", "young")
+	})
 	t.Run("run time is over", func(t *testing.T) {
 		s := guarded()
 		s.args, s.nodes, s.pods, s.budgets = Args{MinRunTime: "3s"}, s.nodes[:1], s.pods[:1], nil

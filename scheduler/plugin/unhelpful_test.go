@@ -1,16 +1,22 @@
 package plugin
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
+	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/client-go/tools/cache"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
@@ -113,4 +119,36 @@ func TestEndedNomination(t *testing.T) {
 	if node, status, _ := b.postFilter(urgent("a")); node != "n1" || b.last().Outcome != decide.Preempts {
 		t.Errorf("node %q, %s, %v, want n1", node, b.last().Outcome, status)
 	}
+}
+
+// The library's filter of pod affinity sees the labels of namespaces, and their changes.
+func TestNamespaceSelector(t *testing.T) {
+	s := best()
+	s.pods = append(s.pods, pod("enemy", "n1", 500, 0, 1))
+	preemptor := urgent("a")
+	preemptor.Spec.Affinity = &v1.Affinity{PodAntiAffinity: &v1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []v1.PodAffinityTerm{{
+		LabelSelector: selecting("enemy"), NamespaceSelector: selecting("shop"), TopologyKey: v1.LabelHostname}}}}
+	b := newBench(t, s, preemptor)
+	namespace := &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default", Labels: selecting("shop").MatchLabels}}
+	b.fatal(b.client.Tracker().Add(namespace))
+	watching := make(chan struct{})
+	b.client.PrependWatchReactor("namespaces", func(action clienttesting.Action) (bool, watch.Interface, error) {
+		defer close(watching)
+		w, err := b.client.Tracker().Watch(action.GetResource(), "")
+		return true, w, err
+	})
+	informer := b.factory.Core().V1().Namespaces().Informer()
+	go informer.RunWithContext(t.Context())
+	cache.WaitForCacheSync(t.Context().Done(), informer.HasSynced)
+	decided := func(node string) bool {
+		b.postFilter(preemptor)
+		return b.last().Node == node && b.last().Agreement == decide.Agreed
+	}
+	if !decided("n2") {
+		t.Fatalf("%+v, want n2, agreed", b.last())
+	}
+	<-watching
+	_, err := b.client.CoreV1().Namespaces().Update(t.Context(), &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, metav1.UpdateOptions{})
+	b.fatal(err)
+	b.fatal(wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, wait.ForeverTestTimeout, true, func(context.Context) (bool, error) { return decided("n1"), nil }))
 }

@@ -104,6 +104,9 @@ func (t Tally) Try(pods []*v1.Pod) (exceeded []*Budget) {
 	return exceeded
 }
 
+// Budgets returns the budgets that any tried eviction would count against.
+func (t Tally) Budgets() iter.Seq[*Budget] { return maps.Keys(t.used) }
+
 // Violations returns how many of the pods violate a budget if all are evicted.
 func (all *Budgets) Violations(pods []*v1.Pod) int {
 	violations, _ := all.Tally().add(pods, 1)
