@@ -19,6 +19,8 @@ type ClusterState struct {
 	DisruptionBudgets  []*PodDisruptionBudget
 	// Namespaces matter only to namespace selectors; see [NamespaceView].
 	Namespaces []*Namespace
+	// Queues are the tenants, in any order. With none, priority alone decides who may be evicted.
+	Queues []*Queue
 }
 
 // A Cluster is the state that decisions are made on, compiled under the rules of
@@ -55,6 +57,9 @@ type Cluster struct {
 	unitOf map[int32]*groupUnit // by pod; those evicted as plain pods have none
 	// inGroup lists the bound pods that name a pod group, known or not.
 	inGroup map[objectKey][]int32
+
+	queues        queueState
+	elasticGroups int
 
 	budgets budgetIndex
 	covers  coverSets

@@ -24,6 +24,7 @@ func (c *Cluster) State() ClusterState {
 		PodGroups:          sortedValues(c.groups.pod),
 		CompositePodGroups: sortedValues(c.groups.composite),
 		DisruptionBudgets:  c.DisruptionBudgets(),
+		Queues:             slices.Clone(c.queues.list),
 		Namespaces:         c.namespacesByName(),
 	}
 	for _, s := range c.slots {
@@ -89,6 +90,7 @@ func (c *Cluster) Clone() *Cluster {
 	for node, pods := range c.nominated {
 		k.nominated[node] = slices.Clone(pods)
 	}
+	k.queues, k.elasticGroups = c.queues.clone(), c.elasticGroups
 	k.cloneSlots(c)
 	k.clonePods(&c.pods)
 	k.cloneUnits(c)

@@ -20,6 +20,8 @@ import (
 //     Nomination says. A preemptor that the cluster does not hold is added, as
 //     pending, if it is nominated.
 //
+// So the victims no longer count in their queues, and the preemptor counts in its own.
+//
 // Pods and budgets are replaced by changed copies; the caller's stay as they are.
 // Pods that were terminating already stay as they are and charge no budget,
 // as the eviction API does; but up to 1.34 they too become [TerminatingByPreemption],
@@ -172,6 +174,9 @@ func (m *commitment) expect(s *nodeSlot, p *Pod) error {
 	if err := validatePod(p); err != nil {
 		return err
 	}
+	if err := m.cluster.checkQueue(p); err != nil {
+		return fmt.Errorf("%w: %w", ErrStale, err)
+	}
 	if m.coming = m.coming.plus(p.Requests); s.committed.add(m.coming).small() {
 		return nil // even if they all came here
 	}
@@ -300,7 +305,9 @@ func (c *Cluster) terminate(victims []int32) {
 		leaving.Termination = TerminatingByPreemption
 		on := c.home(e).pods
 		on[slices.Index(on, e.pod)] = &leaving
+		c.leaveQueue(id)
 		e.pod = &leaving
+		c.enterQueue(id)
 		if u := c.unitOf[id]; u != nil && !slices.Contains(units, u) {
 			units = append(units, u)
 		}

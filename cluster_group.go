@@ -59,12 +59,12 @@ func (c *Cluster) SetPodGroup(g *PodGroup) error {
 	if g == nil {
 		return errors.New("preemption: the pod group is nil")
 	}
-	if err := validateGroup("pod group", g.Name); err != nil {
+	if err := validatePodGroup(g); err != nil {
 		return err
 	}
 	c.ready()
 	key := objectKey{g.Namespace, g.Name}
-	c.regroup([]objectKey{key}, func() { c.groups.pod[key] = g })
+	c.regroup([]objectKey{key}, func() { c.setPodGroup(key, g) })
 	return nil
 }
 
@@ -75,7 +75,7 @@ func (c *Cluster) RemovePodGroup(namespace, name string) error {
 	if c.groups.pod[key] == nil {
 		return fmt.Errorf("preemption: pod group %s: there is no pod group of that name to remove", key)
 	}
-	c.regroup([]objectKey{key}, func() { delete(c.groups.pod, key) })
+	c.regroup([]objectKey{key}, func() { c.setPodGroup(key, nil) })
 	return nil
 }
 
@@ -109,10 +109,10 @@ func (c *Cluster) addPodGroup(g *PodGroup) error {
 	if c.groups.pod[objectKey{g.Namespace, g.Name}] != nil {
 		return fmt.Errorf("preemption: pod group %s/%s: there already is a pod group of that name", g.Namespace, g.Name)
 	}
-	if err := validateGroup("pod group", g.Name); err != nil {
+	if err := validatePodGroup(g); err != nil {
 		return err
 	}
-	c.groups.pod[objectKey{g.Namespace, g.Name}] = g
+	c.setPodGroup(objectKey{g.Namespace, g.Name}, g)
 	return nil
 }
 

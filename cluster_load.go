@@ -11,7 +11,8 @@ import (
 
 // NewCluster validates the state and compiles it. The error joins all that is
 // wrong, each with the name of the object: missing or duplicate names, pods on
-// unknown nodes, negative requests, sums of requests that overflow.
+// unknown nodes, negative requests, sums of requests that overflow, queues that form no tree,
+// pods in a queue that is unknown or no leaf.
 //
 // Pod groups whose ancestry cannot be resolved are not an error; see
 // [Cluster.Warnings].
@@ -36,6 +37,11 @@ func NewCluster(state ClusterState) (*Cluster, error) {
 	for i, n := range state.Namespaces {
 		l.note(at("namespace", i, n == nil, func() error { return l.addNamespace(n) }))
 	}
+	tree, err := newQueueTree(state.Queues)
+	if err != nil {
+		return nil, errors.Join(append(l.errs, err)...) // the pods' queues cannot be checked
+	}
+	l.countQueues(slices.Clone(state.Queues), tree)
 	l.requested = requestColumns{pods: len(state.Pods), byName: make(map[string]int)}
 	l.priorities, l.starts = make([]int32, len(state.Pods)), make([]int64, len(state.Pods))
 	l.enterPods(state.Pods)
@@ -129,6 +135,9 @@ func (l *loading) enterPod(p *Pod, key index.Key) error {
 	if l.pods.findKey(key, p.Namespace, p.Name) >= 0 {
 		return fmt.Errorf("preemption: pod %s: there already is a pod of that name", p)
 	}
+	if err := l.checkQueue(p); err != nil {
+		return err
+	}
 	bound := l.nodeNamed(p.NodeName)
 	if p.NodeName != "" && bound == nil {
 		return unknownNode(p)
@@ -176,6 +185,7 @@ func (l *loading) enterPod(p *Pod, key index.Key) error {
 		l.nominees[p.UID]++
 		l.nominated[nominated] = append(l.nominated[nominated], p)
 	}
+	l.enterQueue(id)
 	return nil
 }
 

@@ -128,14 +128,16 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 // interchangeable reports whether two versions of a pod are the same to all that
 // is compiled. Most updates are of this kind: only the status changed.
 func interchangeable(a, b *Pod) bool {
-	return a.UID == b.UID && a.Priority == b.Priority && a.Start.Equal(b.Start) && a.Group == b.Group &&
+	return a.UID == b.UID && a.Priority == b.Priority && a.Start.Equal(b.Start) && a.Group == b.Group && a.Queue == b.Queue &&
 		maps.Equal(a.Requests, b.Requests) && maps.Equal(a.Labels, b.Labels) && slices.Equal(a.HostPorts, b.HostPorts) &&
 		a.Constraints.equal(b.Constraints)
 }
 
 // swap puts an interchangeable pod in the place of the one with that number.
 func (c *Cluster) swap(id int32, p *Pod, list []*Pod, place int) {
+	c.leaveQueue(id)
 	c.pods.at(id).pod = p
+	c.enterQueue(id) // it may have begun to terminate
 	if place >= 0 {
 		list[place] = p
 	}
@@ -178,6 +180,9 @@ func (c *Cluster) place(key index.Key, a arrival) error {
 func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 	// What speaks against it.
 	p, home, nominated := a.pod, a.home, a.nominated
+	if err := c.checkQueue(p); err != nil {
+		return err
+	}
 	if home != nil {
 		if err := c.commit(home, p, a.requests); err != nil {
 			return err
@@ -206,11 +211,13 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 		c.nominated[nominated] = insert(c.nominated[nominated], place, p)
 		c.engine.reserve(home, id)
 	}
+	c.enterQueue(id)
 	return nil
 }
 
 // moveOut undoes moveIn and returns the place that the pod had in its list.
 func (c *Cluster) moveOut(id int32) (place int) {
+	c.leaveQueue(id)
 	e := c.pods.at(id)
 	p := e.pod
 	if s := c.home(e); s != nil {

@@ -93,7 +93,7 @@ func (f *fastSearch) selectBeside(s *nodeSlot, proposal *Candidate, local bool) 
 	defer finish(run)
 	test := f.testOn(s.node, run, &f.filterRuns)
 	if f.status(s.index) == unknownStatus {
-		if status, err := test.fits(); err != nil || status.Code != Unschedulable {
+		if status, err := test.fits(); err != nil || f.limited(status).Code != Unschedulable {
 			return nil, err
 		}
 	}

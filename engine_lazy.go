@@ -6,8 +6,8 @@ import (
 	"example.com/preemption/internal/columnar"
 )
 
-// lazyState is all that queries write of a cluster, together with the table's columnar.lazyState.
-// Everything else is written by updates alone.
+// lazyState is all that queries write of a cluster, together with the table's columnar.lazyState
+// and the cluster's topologyIndex. Everything else is written by updates alone.
 //
 // The locking rule: an update runs alone and takes no lock; it only marks or drops what it makes
 // stale. Queries run concurrently, and reach this state through one accessor each, which
@@ -19,6 +19,7 @@ import (
 //	outcomes of rows         search.fewEnough  atomics; every writer stores the same value
 //	NodeFilterBy's answers   Refusals.Of       a mutex; a stored set is never modified
 //	the victim of a group    Cluster.victimIn  compare-and-swap; the first one stored stays
+//	labels and domains       topologyIndex     its mutex; only updates change a built index
 //	scratch memory           sync.Pool         one owner at a time; it carries no answer over
 type lazyState struct {
 	refusals columnar.Refusals

@@ -51,8 +51,8 @@ type fastSearch struct {
 	active activeFilters
 	// beyond are requested resources without a dimension. A node that has less in all is out.
 	beyond []demand
-	// dryRuns says that arithmetic is not the whole fit test: an active filter needs dry runs, or
-	// pods request a resource of beyond.
+	// dryRuns says that arithmetic is not the whole fit test: an active filter needs dry runs,
+	// pods request a resource of beyond, or nominated pods may hold their place against other queues.
 	dryRuns    bool
 	ports      []HostPort
 	statuses   []knownStatus // what the caller knows of each node; empty without Statuses
@@ -126,7 +126,7 @@ func (f *fastSearch) aim() bool {
 	var complete bool
 	f.search.Priority = f.preemptor.Priority
 	f.search.Demands, f.beyond, complete = f.cluster.engine.demandsOf(f.preemptor, f.search.Demands[:0], f.beyond[:0])
-	f.dryRuns = f.active.dryRun || !complete
+	f.dryRuns = f.active.dryRun || !complete || len(f.cluster.queues.list) > 0 && len(f.cluster.nominations) > 0
 	f.search.Open, f.search.Self, f.search.Blocked = f.opened, nil, nil
 	if f.cluster.mayBeNominee(f.preemptor) {
 		f.search.Self = f.itself // mostly it is not, which saves looking at all of them
@@ -141,12 +141,23 @@ func (f *fastSearch) aim() bool {
 // answer decides, in the order of kube-scheduler: a node that takes the preemptor as it
 // is, then whether it may preempt, then the best node to clear.
 func (f *fastSearch) answer() *Result {
+	if r := f.withoutVictims(); r != nil || f.failed {
+		return r
+	}
+	return f.withVictims()
+}
+
+// withoutVictims returns the result for a preemptor that fits or may not preempt, nil for another.
+func (f *fastSearch) withoutVictims() *Result {
 	// Does a node take the preemptor as it is? The one that it is nominated to is
 	// tried first.
 	table := f.cluster.engine.table
 	asked := f.askStatuses()
 	if f.failed {
 		return nil
+	}
+	if !f.limited(Status{}).Fits() {
+		return f.mayNot(f.codeAsIs)
 	}
 	if s := f.nominatedTo(); (s == nil || !f.settledBy(s.index)) && !asked {
 		table.Fits(&f.search, &f.scratch, f.tried)
@@ -159,14 +170,14 @@ func (f *fastSearch) answer() *Result {
 	}
 
 	// May it preempt?
-	if no := f.mayNot(f.codeAsIs); no != nil {
-		return no
-	}
+	return f.mayNot(f.codeAsIs)
+}
 
+func (f *fastSearch) withVictims() *Result {
 	// Which node is the best to clear? Where none can be, a node on which nothing would
 	// have to go is one that a filter refuses for reasons unknown to arithmetic: what to say
 	// then the composable functions know.
-	node, found := table.Search(&f.search, &f.scratch)
+	node, found := f.cluster.engine.table.Search(&f.search, &f.scratch)
 	if node < 0 {
 		f.failed = f.failed || f.idle || f.scratch.Stats.Idle > 0
 		return &Result{Outcome: OutcomeUnhelpful, Nomination: ClearNomination, Exact: f.exactly()}
@@ -365,7 +376,7 @@ func (f *fastSearch) refuses(s *nodeSlot) bool {
 // cost the least.
 func (f *fastSearch) ruledOut(s *nodeSlot) bool {
 	for _, p := range f.active.pruners {
-		if p.infeasible(s.index) {
+		if f.tenants == nil && p.infeasible(s.index) { // it takes victims to be of lower priority
 			return true
 		}
 	}

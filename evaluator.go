@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // An Evaluator decides on preemptions. The zero value is kube-scheduler's
@@ -26,6 +27,9 @@ import (
 // It evaluates every node, as Examine does, with a custom order first, with an extender that is
 // interested in the preemptor, and with Filters that lack NodeResources. With Sampling it tests
 // every node and evaluates the sample.
+//
+// In a cluster with a [Queue] or an elastic [PodGroup], victims follow the rules of
+// docs/tenants.md.
 //
 // It corresponds to the Evaluator of kube-scheduler's preemption package
 // together with the DefaultPreemption plugin.
@@ -75,35 +79,6 @@ const (
 	ReasonNoCandidate = "no candidate node for preemption"
 )
 
-// preemptSlow is Preempt by looking at every node with the composable functions:
-// the slow path beside the engine.
-func (e *Evaluator) preemptSlow(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, error) {
-	x, err := e.evaluate(ctx, c, preemptor, false)
-	if err != nil {
-		return nil, err
-	}
-	result := x.Result // a copy, so that it does not keep the examination
-	return &result, nil
-}
-
-// evaluate is the way through for every decision that the engine does not make.
-func (e *Evaluator) evaluate(ctx context.Context, c *Cluster, preemptor *Pod, detailed bool) (*Examination, error) {
-	q, err := e.newQuery(c, preemptor, detailed)
-	if err != nil {
-		return nil, err
-	}
-	x, err := q.decide(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for i := range x.Nodes {
-		x.FilterRuns += x.Nodes[i].FilterRuns
-	}
-	x.Preemptor = preemptor
-	kept := *x // in memory of its own, so that it does not keep the dry runs
-	return &kept, nil
-}
-
 // decide judges all nodes as they are, checks the preemptor, dry-runs, asks the
 // extenders, and picks.
 func (q *query) decide(ctx context.Context) (*Examination, error) {
@@ -123,6 +98,9 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 	if err := q.dryRunAll(ctx); err != nil {
 		return nil, err
 	}
+	if q.tenants != nil && ctx.Err() != nil {
+		return nil, context.Cause(ctx) // a search may have skipped Eligible
+	}
 	if len(x.Candidates) == 0 {
 		x.Result = Result{Outcome: OutcomeUnhelpful, Nomination: ClearNomination, Exact: q.exact()}
 		return x, x.failures()
@@ -132,8 +110,15 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 		if x.Candidates, err = extend(ctx, q.Extenders, q.preemptor, q.cluster, x.Candidates); err != nil {
 			return nil, err
 		}
+		if q.tenants != nil {
+			x.Candidates = slices.DeleteFunc(x.Candidates, func(k *Candidate) bool { return !q.tenants.legal(k.Victims) })
+		}
 	}
-	best, decidedBy, err := pickOneNode(ctx, x.Candidates, q.Orders)
+	orders := q.orders()
+	if q.tenants != nil {
+		orders = q.tenants.orders()
+	}
+	best, decidedBy, err := pickOneNode(ctx, x.Candidates, orders)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +129,7 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 	x.Result = q.cluster.preempt(q.preemptor, best)
 	x.Exact = q.exact()
 	if decidedBy >= 0 {
-		x.DecidedBy = q.orders()[decidedBy].Name
+		x.DecidedBy = orders[decidedBy].Name
 	}
 	return x, nil
 }
@@ -173,6 +158,9 @@ func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {
 // one that the cluster has on a node.
 func (c *Cluster) validatePending(p *Pod) error {
 	if err := validatePod(p); err != nil {
+		return err
+	}
+	if err := c.checkQueueName(p); err != nil {
 		return err
 	}
 	if id := c.pods.find(p.Namespace, p.Name); p.NodeName != "" && id >= 0 {

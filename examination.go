@@ -58,6 +58,7 @@ type NodeReport struct {
 	FilterRuns int
 
 	afterRemoval Status
+	tenants      bool // the plan was searched for by the rules between tenants
 	vetoed       bool // by Accept
 	inexact      bool // better victims may exist
 }

@@ -3,7 +3,6 @@ package preemption
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"text/tabwriter"
 )
@@ -14,7 +13,7 @@ import (
 // The text is for reading; its form may change.
 func (x *Examination) Explain() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "pod %s: priority %d, requests %s\n", x.Preemptor, x.Preemptor.Priority, formatRequests(x.Preemptor.Requests))
+	fmt.Fprintf(&b, "pod %s: priority %d%s, requests %s\n", x.Preemptor, x.Preemptor.Priority, inQueue(x.Preemptor), formatRequests(x.Preemptor.Requests))
 	for i := range x.Nodes {
 		x.Nodes[i].explain(&b)
 	}
@@ -45,6 +44,10 @@ func (r *NodeReport) explain(b *strings.Builder) {
 		return
 	}
 	b.WriteByte('\n')
+	if r.tenants {
+		r.explainPlan(b)
+		return
+	}
 	if len(r.Removed)+len(r.Protected) == 0 {
 		fmt.Fprintf(b, "  %s\n", r.Status.Message())
 		return
@@ -63,6 +66,19 @@ func (r *NodeReport) explain(b *strings.Builder) {
 	if r.Candidate != nil {
 		fmt.Fprintf(b, "  cleared by evicting %s, %s\n", plural(countPods(r.Candidate.Victims), "pod"), plural(r.Candidate.Violations, "budget violation"))
 	}
+}
+
+// explainPlan gives the legal plan for a node in a cluster with tenants, or why there is none.
+func (r *NodeReport) explainPlan(b *strings.Builder) {
+	if r.Candidate == nil {
+		for _, reason := range r.Status.Reasons {
+			if !slices.Contains(r.Filter.Reasons, reason) || len(r.Status.Reasons) == 1 {
+				fmt.Fprintf(b, "  %s\n", reason)
+			}
+		}
+		return
+	}
+	fmt.Fprintf(b, "  feasible by evicting %s, %s\n", victimList(r.Candidate.Victims), plural(r.Candidate.Violations, "budget violation"))
 }
 
 // columns returns a writer that aligns what tabs separate, until it is flushed.
@@ -151,7 +167,10 @@ func (x *Examination) conclude(b *strings.Builder) {
 		fmt.Fprintf(b, "node %s is chosen by: %s\n", x.Node.Name, x.DecidedBy)
 	}
 	for _, v := range x.Victims {
-		fmt.Fprintf(b, "  evict %s, priority %d\n", v.describe(), v.Priority)
+		fmt.Fprintf(b, "  evict %s, priority %d%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]))
+	}
+	for _, borrowing := range x.Borrowings {
+		fmt.Fprintf(b, "  %s\n", borrowing)
 	}
 	for _, p := range x.Terminating {
 		fmt.Fprintf(b, "  %s is terminating already\n", p)
@@ -195,23 +214,4 @@ func formatRequests(r Resources) string {
 		return "nothing"
 	}
 	return strings.Join(parts, ", ")
-}
-
-// formatAmount writes an amount as Kubernetes does: cpu in millicores, bytes
-// with a binary suffix where that is exact.
-func formatAmount(resource string, n int64) string {
-	switch resource {
-	case CPU:
-		return strconv.FormatInt(n, 10) + "m"
-	case Memory, EphemeralStorage:
-		for _, unit := range []struct {
-			suffix string
-			size   int64
-		}{{"Gi", 1 << 30}, {"Mi", 1 << 20}, {"Ki", 1 << 10}} {
-			if n != 0 && n%unit.size == 0 {
-				return strconv.FormatInt(n/unit.size, 10) + unit.suffix
-			}
-		}
-	}
-	return strconv.FormatInt(n, 10)
 }

@@ -4,7 +4,7 @@ import "errors"
 
 // FitsWithNominated is the fit test of preemption. The pods nominated to the
 // node that would keep their place, those of a priority equal to or higher than
-// the preemptor's and never the preemptor itself, are added; if the preemptor
+// the preemptor's or of another queue, and never the preemptor itself, are added; if the preemptor
 // fits it is tested again without them, since they may never arrive. Both tests
 // must pass; a refusal of the first is returned without the second.
 //
@@ -19,11 +19,17 @@ func FitsWithNominated(preemptor *Pod, node *Node, run DryRun, nominated []*Pod)
 func holding(nominated []*Pod, preemptor *Pod) []*Pod {
 	var held []*Pod
 	for _, p := range nominated {
-		if p.Priority >= preemptor.Priority && !samePod(p, preemptor) {
+		if !yields(p, preemptor, preemptor.Priority) && !samePod(p, preemptor) {
 			held = append(held, p)
 		}
 	}
 	return held
+}
+
+// yields reports whether a nominated pod gives up its place to a preemptor of that priority. It
+// never does to another queue, which could otherwise take back what was reclaimed from it.
+func yields(nominated, preemptor *Pod, priority int32) bool {
+	return nominated.Priority < priority && nominated.Queue == preemptor.Queue
 }
 
 // A trial tests whether a preemptor fits, or all members of a gang do, while

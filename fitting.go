@@ -9,7 +9,8 @@ import (
 
 // Fitting yields the nodes that take the pod as it is, beside the pods nominated
 // to them: the one that it is nominated to first, if that is among them, then the
-// others in order. Preempt fits on the first. A scheduler can score them.
+// others in order. Preempt fits on the first. A scheduler can score them. It yields
+// none for a pod that would take a queue over its limit.
 //
 // A node on which a filter fails comes with the error, unless the built-in filters
 // refuse it anyway. The last error may come with no node: the pod or the settings
@@ -23,6 +24,9 @@ func (e *Evaluator) Fitting(ctx context.Context, c *Cluster, pod *Pod) iter.Seq2
 	return func(yield func(*Node, error) bool) {
 		if err := e.validate(c, pod); err != nil {
 			yield(nil, err)
+			return
+		}
+		if e.overLimit(ctx, c, pod) {
 			return
 		}
 		f := c.engine.borrow()
@@ -117,7 +121,7 @@ func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *P
 		return nil, err
 	}
 	leaving, all := c.terminating()
-	if len(all) == 0 {
+	if len(all) == 0 || e.overLimit(ctx, c, pod) {
 		return &Result{Preemptor: pod}, nil
 	}
 	local := nodeLocal(q.prepared)

@@ -89,6 +89,9 @@ var ErrGangRelease = errors.New("the way in which kube-scheduler 1.36 preempts f
 // each node used, with the first member there and all victims of the plan. After a veto
 // [BestPlacement] looks for another plan, and no result is Exact.
 //
+// In a cluster with a [Queue] or an elastic [PodGroup], plans follow the rules and the cost of
+// docs/tenants.md instead, and Trace is not told.
+//
 // Trace is told about the reprieve at a given placement, of which BestPlacement may try several.
 // [BudgetsRespected] looks at the victims in question for the places used. It ignores Victims,
 // Orders, Contrast, Sampling, Extenders, Parallelism and Statuses.
@@ -128,6 +131,9 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	if err != nil {
 		return nil, err
 	}
+	if c.hasTenants() {
+		planner = q.newTenantPlanner(planner)
+	}
 	q.asIs = sync.OnceValues(func() (*gangPlan, error) { return q.planInBestDomain(planner, false) })
 	if planner.placer() != nil || q.mayFitAsIs() {
 		p, err := q.asIs()
@@ -150,7 +156,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		return r, nil
 	case !g.mayPreempt():
 		return q.fitsOr(result(OutcomeIneligible, ReasonNever))
-	case !q.hasVictims():
+	case !c.hasTenants() && !q.hasVictims():
 		r := result(OutcomeUnhelpful, ReasonNoGangVictims)
 		r.Code = Unschedulable
 		if rules.gangsGiveUp {
@@ -234,6 +240,9 @@ func (g *Gang) validate(c *Cluster) error {
 		if err := c.validatePending(m); err != nil {
 			return err
 		}
+		if first := g.Members[0]; m.Queue != first.Queue {
+			return fmt.Errorf("preemption: gang %s: member %s is in %s, but member %s is in %s: a gang has one queue", g, m, queueName(m.Queue), first, queueName(first.Queue))
+		}
 		if seen[m.String()] {
 			return fmt.Errorf("preemption: gang %s: member %s is there twice", g, m)
 		}
@@ -266,6 +275,9 @@ type gangQuery struct {
 
 	domain *domain   // that the planner is asked about
 	rival  *gangPlan // the best plan of the domains before it
+
+	// reclaimable narrows the potential victims while a placer is asked in a cluster with tenants.
+	reclaimable func(*Victim) bool
 
 	vetoed      bool // Accept has refused a plan
 	interrupted bool // the context ended, and a hook went unasked: no plan can be trusted
@@ -363,7 +375,7 @@ func (q *gangQuery) leaving() []*Victim {
 
 // mayEvict reports whether the gang may evict a unit.
 func (q *gangQuery) mayEvict(v *Victim) bool {
-	if v.Priority >= q.gang.Priority {
+	if !outranks(q.gang.Members[0], q.gang.Priority, v) || q.reclaimable != nil && !q.reclaimable(v) {
 		return false
 	}
 	return q.Eligible == nil || v.affected(func(n *Node) bool {
@@ -375,6 +387,9 @@ func (q *gangQuery) mayEvict(v *Victim) bool {
 func (q *gangQuery) mayEvictWith(p *Pod, on *Node) bool {
 	if u := q.cluster.unitOfPod(p); u != nil {
 		return q.mayEvict(q.cluster.victimIn(u))
+	}
+	if q.reclaimable != nil {
+		return q.mayEvict(NewPodVictim(p, on))
 	}
 	return p.Priority < q.gang.Priority && (q.Eligible == nil || q.mayEvict(NewPodVictim(p, on)))
 }

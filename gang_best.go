@@ -56,7 +56,7 @@ func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 
 	// The exact search is for the commonest kind of members.
 	kinds, listed := q.sorted.byKind(), upTo(len(q.gang.Members))
-	s := newGangSearch(q, slices.MaxFunc(kinds, func(a, b []int) int { return len(a) - len(b) }))
+	s := newGangSearch(q, q.sorted.commonest())
 	var attempts []func() (*gangPlan, error)
 	switch {
 	case s != nil && len(kinds) == 1 && !evict:
@@ -77,7 +77,7 @@ func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 		attempts = append(attempts, inOrder(listed, false))
 	}
 	if len(kinds) > 1 {
-		if order := q.largestFirst(); !evict || !slices.Equal(order, listed) {
+		if order := q.largestFirst(q.gang.Required); !evict || !slices.Equal(order, listed) {
 			attempts = append(attempts, inOrder(order, false))
 			listed = order
 		}
@@ -124,7 +124,7 @@ func (s *gangSearch) beforeOthers() (*gangPlan, error) {
 			victims = nil
 		}
 	}
-	if err := h.placeAll(s.largestFirst()); err != nil {
+	if err := h.placeAll(s.largestFirst(s.gang.Required)); err != nil {
 		return nil, err
 	}
 	if part.exact && part.placed() == len(s.members) && len(h.gone) == len(part.victims) && !slices.Contains(h.nodes, nil) {

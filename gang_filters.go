@@ -116,6 +116,11 @@ func (f *gangFilters) byKind() [][]int {
 	return slices.DeleteFunc(lists, func(l []int) bool { return l == nil })
 }
 
+// commonest lists the members of the kind that has the most.
+func (f *gangFilters) commonest() []int {
+	return slices.MaxFunc(f.byKind(), func(a, b []int) int { return len(a) - len(b) })
+}
+
 // rejects reports whether a node is infeasible for a member whatever pods are on it. It is with
 // an error.
 func (f *gangFilters) rejects(member int, n *Node) (bool, error) {

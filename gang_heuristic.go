@@ -79,10 +79,10 @@ func (h *heuristic) placeAll(order []int) error {
 	return nil
 }
 
-// largestFirst returns the required members and then the others, each by their greatest share of
+// largestFirst returns so many first members and then the others, each by their greatest share of
 // what the largest node has of a resource. The order of equals is that of their requests, so
 // that it does not depend on the order of the members.
-func (q *gangQuery) largestFirst() []int {
+func (q *gangQuery) largestFirst(required int) []int {
 	members, largest := q.gang.Members, Resources{}
 	shares := make([]float64, len(members))
 	for i, m := range members {
@@ -104,8 +104,8 @@ func (q *gangQuery) largestFirst() []int {
 		return d
 	}
 	order := upTo(len(members))
-	slices.SortStableFunc(order[:q.gang.Required], larger)
-	slices.SortStableFunc(order[q.gang.Required:], larger)
+	slices.SortStableFunc(order[:required], larger)
+	slices.SortStableFunc(order[required:], larger)
 	return order
 }
 

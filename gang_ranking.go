@@ -57,7 +57,7 @@ type loss struct {
 // findLosses lists the potential victims of each node, most important first. Budgets are charged
 // once, for all of them: which violate does not depend on where members are placed.
 func (q *gangQuery) findLosses() [][]loss {
-	c, hooks := q.cluster, q.Compare != nil || q.Eligible != nil
+	c, hooks := q.cluster, q.Compare != nil || q.Eligible != nil || q.reclaimable != nil
 	list := c.coveredAt
 	if hooks {
 		list = c.victimsAt

@@ -24,6 +24,8 @@ type GangResult struct {
 	Victims []*Victim
 	// Violations counts the pods among them whose eviction violates a budget.
 	Violations int
+	// Borrowings says which of the victims' queues were over which guarantee, by how much.
+	Borrowings []Borrowing
 	// Delete are the pods of the victims still to delete, Terminating those that are
 	// on their way out already.
 	Delete, Terminating []*Pod
@@ -102,6 +104,9 @@ func (r *GangResult) Explain() string {
 	default:
 		fmt.Fprintf(&b, "%s: %s\n", r.Outcome, r.Reason)
 	}
+	for _, borrowing := range r.Borrowings {
+		fmt.Fprintf(&b, "  %s\n", borrowing)
+	}
 	for _, p := range r.Waiting {
 		fmt.Fprintf(&b, "  waits for %s on %s, which is terminating\n", p, p.NodeName)
 	}
@@ -116,7 +121,7 @@ func (r *GangResult) Explain() string {
 		}
 		for _, v := range r.Victims {
 			if slices.Contains(v.Nodes, n) {
-				fmt.Fprintf(&b, "  loses %s, priority %d\n", v.describe(), v.Priority)
+				fmt.Fprintf(&b, "  loses %s, priority %d%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]))
 			}
 		}
 	}
@@ -171,6 +176,8 @@ type gangPlan struct {
 	reasons    []string
 	victims    []*Victim
 	violations int
+	cost       *planCost // in a cluster with tenants, of a plan that starts
+	borrowings []Borrowing
 	exact      bool
 	given      bool   // what a given placement costs
 	status     Status // why no more members could be placed
@@ -222,7 +229,7 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 	}
 
 	// What is to delete, and how many owners that disturbs.
-	r.Nomination = SetNomination
+	r.Nomination, r.Borrowings = SetNomination, p.borrowings
 	for _, v := range p.victims {
 		switch v.Kind {
 		case KindPod:
@@ -245,7 +252,7 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 	}
 	for _, n := range r.nodesUsed() {
 		for _, x := range c.NominatedTo(n.Name) {
-			if x.Priority < q.gang.Priority && !q.gang.member(x) {
+			if yields(x, q.gang.Members[0], q.gang.Priority) && !q.gang.member(x) {
 				r.ClearNominations = append(r.ClearNominations, x)
 			}
 		}
@@ -271,6 +278,9 @@ func (p *gangPlan) better(o *gangPlan) bool {
 	}
 	if a, b := p.placed(), o.placed(); a != b {
 		return a > b
+	}
+	if p.cost != nil && o.cost != nil {
+		return p.cost.compare(*o.cost) < 0
 	}
 	a, b := p.score(), o.score()
 	return a.Compare(&b) < 0

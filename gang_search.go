@@ -118,7 +118,7 @@ func (s *gangSearch) blocked(n *Node) bool {
 			continue
 		}
 		v := s.cluster.victimOf(p, n)
-		if !s.mayEvict(v) {
+		if v.Priority >= s.gang.Priority || !s.mayEvict(v) { // the search reads no pod of that priority, of whatever queue
 			return true
 		}
 		if s.cluster.overdrawn(v) {
@@ -235,10 +235,16 @@ func (s *gangSearch) leaveOut(p *gangPlan, from int) {
 }
 
 // beaten reports whether a domain before this one has a better plan for sure: it places all members
-// without a violation, and here they do not fit without evicting at a higher priority.
+// without a violation, and here they need victims of a higher priority, or of the same and a
+// greater sum.
 func (s *gangSearch) beaten() bool {
 	r := s.rival
-	return r != nil && r.placed() == len(r.nodes) && r.violations == 0 && s.capacityUpTo(r.score().Highest) < len(s.members)
+	if r == nil || r.placed() < len(r.nodes) || r.violations > 0 || len(r.victims) == 0 {
+		return false
+	}
+	cost := r.score()
+	return s.capacityUpTo(cost.Highest) < len(s.members) ||
+		s.capacityUpTo(cost.Highest-1) < len(s.members) && s.leastSum(cost.Highest) > cost.Sum
 }
 
 // best finds the plan that places the most members at the least cost.

@@ -130,6 +130,42 @@ func (s *gangSearch) shareBounds(size int, top int64) [][]shareBound {
 	return bounds
 }
 
+// leastSum bounds the priority sum of the victims for all members, with no priority above top. It
+// takes longer than shareBounds and tells more.
+func (s *gangSearch) leastSum(top int64) int64 {
+	options := make([][]cover.Option, len(s.nodes))
+	var list offers
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		if s.capacity(n, top) == 0 {
+			continue
+		}
+		g := s.evictableOn(n, top)
+		for k := 1; k <= min(g.fits, len(s.members)); k++ {
+			sum := int64(0)
+			for d, missing := range g.missing(s, n, k) {
+				list = list[:0]
+				for _, x := range g.items {
+					if missing > 0 && x.Amounts[d] > 0 {
+						list = append(list, offer{planCost{top: math.MinInt32, sum: x.Cost.Sum}, x.Amounts[d]})
+					}
+				}
+				least, _ := list.least(max(missing, 1))
+				sum = max(sum, least.sum)
+			}
+			options[i] = append(options[i], cover.Option{Count: k, Cost: cover.Cost{Sum: sum + g.cost.Sum}})
+		}
+	}
+	picks, _ := cover.Distribute(options, len(s.members))
+	total := int64(0)
+	for i, k := range picks {
+		if k >= 0 {
+			total += options[i][k].Cost.Sum
+		}
+	}
+	return total
+}
+
 // share returns so many members on a node at their cheapest.
 func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	// Once the context has ended a share is what can be had without a search, and the

@@ -12,6 +12,11 @@ type PodGroup struct {
 	DisruptionMode  DisruptionMode
 	// Parent names the CompositePodGroup of the same namespace above this group.
 	Parent string
+	// MinCount makes a group with DisruptAll elastic: it gives up single pods as long as it keeps
+	// that many running, or else ends whole. Zero means all its pods. It has no effect below a
+	// composite group with DisruptAll. docs/tenants.md has the rules, which then apply to every
+	// decision in the cluster.
+	MinCount int
 }
 
 // A CompositePodGroup is a set of groups that belong together.

@@ -35,6 +35,9 @@ type Pod struct {
 	Start time.Time
 	// Group names the PodGroup of the same namespace that the pod belongs to.
 	Group string
+	// Queue names the leaf [Queue] that the pod counts in, "" for none. The pods of a group or of a
+	// gang all name the same.
+	Queue string
 
 	UID          string // tells incarnations apart; the last tie-break of importance
 	HostPorts    []HostPort

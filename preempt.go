@@ -37,7 +37,7 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	r, ok := e.preemptFast(ctx, c, preemptor)
+	r, ok := e.preemptFew(ctx, c, preemptor)
 	if !ok {
 		var err error
 		if r, err = e.preemptSlow(ctx, c, preemptor); err != nil {
@@ -45,6 +45,22 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 		}
 	}
 	return r, e.contrast(ctx, c, preemptor, r)
+}
+
+// preemptFew decides without evaluating every node, and reports false where that cannot be done.
+func (e *Evaluator) preemptFew(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, bool) {
+	if c.hasTenants() {
+		return e.preemptByBounds(ctx, c, preemptor)
+	}
+	return e.preemptFast(ctx, c, preemptor)
+}
+
+// ordersIn returns the orders by which candidates are chosen.
+func (e *Evaluator) ordersIn(c *Cluster, preemptor *Pod) []Order {
+	if c.hasTenants() {
+		return e.tenantOrders(c, preemptor)
+	}
+	return e.orders()
 }
 
 // Examine makes the same decision as Preempt and keeps what it saw: the status of
@@ -81,7 +97,7 @@ func (e *Evaluator) contrast(ctx context.Context, c *Cluster, preemptor *Pod, r 
 	}
 	ours := Candidate{Node: r.Node, Victims: r.Victims, Violations: r.Violations}
 	theirs := Candidate{Node: upstream.Node, Victims: upstream.Victims, Violations: k.Violations}
-	for _, o := range e.orders() {
+	for _, o := range e.ordersIn(c, preemptor) {
 		if d := o.Compare(&ours, &theirs); d != 0 {
 			k.By, k.Better = o.Name, d < 0
 			return nil
@@ -98,7 +114,7 @@ func (e *Evaluator) settleBest(ctx context.Context, c *Cluster, x *Examination) 
 	if e.Victims != VictimsBest || x.Exact || x.Outcome != OutcomePreempt && x.Outcome != OutcomeUnhelpful {
 		return
 	}
-	r, ok := e.preemptFast(ctx, c, x.Preemptor)
+	r, ok := e.preemptFew(ctx, c, x.Preemptor)
 	if !ok {
 		return
 	}
@@ -113,7 +129,40 @@ func (e *Evaluator) settleBest(ctx context.Context, c *Cluster, x *Examination) 
 			x.Candidates = append(x.Candidates, n.Candidate)
 		}
 	}
-	if _, by := PickOneNode(x.Candidates, e.Orders...); by >= 0 {
-		x.DecidedBy = e.orders()[by].Name
+	orders := e.ordersIn(c, x.Preemptor)
+	if _, by := PickOneNode(x.Candidates, orders...); by >= 0 {
+		x.DecidedBy = orders[by].Name
 	}
+}
+
+// preemptSlow is Preempt by looking at every node with the composable functions:
+// the slow path beside the engine.
+func (e *Evaluator) preemptSlow(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, error) {
+	x, err := e.evaluate(ctx, c, preemptor, false)
+	if err != nil {
+		return nil, err
+	}
+	result := x.Result // a copy, so that it does not keep the examination
+	return &result, nil
+}
+
+// evaluate is the way through for every decision that the engine does not make.
+func (e *Evaluator) evaluate(ctx context.Context, c *Cluster, preemptor *Pod, detailed bool) (*Examination, error) {
+	q, err := e.newQuery(c, preemptor, detailed)
+	if err != nil {
+		return nil, err
+	}
+	q.tenants = e.newArbiter(ctx, c, preemptor)
+	x, err := q.decide(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i := range x.Nodes {
+		x.FilterRuns += x.Nodes[i].FilterRuns
+	}
+	if x.Preemptor = preemptor; q.tenants != nil {
+		q.tenants.complete(&x.Result)
+	}
+	kept := *x // in memory of its own, so that it does not keep the dry runs
+	return &kept, nil
 }

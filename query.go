@@ -20,6 +20,7 @@ type query struct {
 	cluster     *Cluster
 	preemptor   *Pod
 	prepared    Prepared
+	tenants     arbiter  // nil: the cluster has none
 	detailed    bool     // keep the steps of each dry run
 	placeholder bool     // candidates without victims are for an extender to fill
 	ranked      bool     // nobody can tell in which order pods are taken from a node
@@ -27,6 +28,27 @@ type query struct {
 	runs        []DryRun // by node, begun when first needed
 	potential   []int    // nodes that evictions may help
 	examination Examination
+}
+
+// An arbiter applies the rules between tenants to the decision for one pod. Workers may share it.
+type arbiter interface {
+	// overLimit is the status of a node that is feasible as it is: a refusal if the pod would take
+	// a queue over its limit.
+	overLimit() Status
+	// selectOn finds a legal plan for a node, given a fit test with every pod in place.
+	selectOn(test *fitTest, node int, prepared Prepared) (Selection, error)
+	// legal reports whether victims that an extender has chosen keep the rules.
+	legal(victims []*Victim) bool
+	orders() []Order
+	complete(r *Result)
+}
+
+// limited returns the status of a node, given what the filters say of it.
+func (q *query) limited(status Status) Status {
+	if q.tenants != nil && status.Fits() {
+		return q.tenants.overLimit()
+	}
+	return status
 }
 
 // A leader is the best candidate so far. Where nobody is shown the others they are not
@@ -60,7 +82,7 @@ func (e *Evaluator) newQuery(c *Cluster, preemptor *Pod, detailed bool) (*query,
 	}
 	q := &query{Evaluator: e, cluster: c, preemptor: preemptor, prepared: prepared, detailed: detailed}
 	q.placeholder, q.ranked = e.extended(preemptor), anyOrder(prepared)
-	if order, ok := criteria(e.Orders); ok && !detailed && e.Accept == nil && e.Sampling == nil && len(e.Extenders) == 0 {
+	if order, ok := criteria(e.Orders); ok && !detailed && !c.hasTenants() && e.Accept == nil && e.Sampling == nil && len(e.Extenders) == 0 {
 		q.lead = &leader{order: order}
 	}
 	q.runs = make([]DryRun, len(c.nodes))
@@ -96,6 +118,9 @@ func (q *query) judgeAll(ctx context.Context) error {
 		r := &x.Nodes[i]
 		r.Node = q.cluster.nodes[i]
 		r.Filter, r.Err = q.judge(i)
+		if r.Err == nil {
+			r.Filter = q.limited(r.Filter)
+		}
 		r.Status = r.Filter
 	})
 	if err != nil {
@@ -223,7 +248,7 @@ func byImportance(victims []*Victim) []*Pod {
 
 // mayEvict reports whether the preemptor may evict a victim on the node.
 func (q *query) mayEvict(v *Victim, on *Node) bool {
-	return v.Priority < q.preemptor.Priority && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
+	return outranks(q.preemptor, q.preemptor.Priority, v) && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
 }
 
 // nominationOf returns the node that the preemptor is nominated to: what the
@@ -299,7 +324,7 @@ func (q *query) dryRunSample(ctx context.Context) error {
 // dryRun finds the victims on one node.
 func (q *query) dryRun(i int) {
 	r := &q.examination.Nodes[i]
-	r.Examined = true
+	r.Examined, r.tenants = true, q.tenants != nil
 	run, err := q.begin(i)
 	if err != nil {
 		r.Err = err
@@ -338,6 +363,14 @@ func (q *query) dryRun(i int) {
 // selectOn selects the victims on a node, from a fresh dry run of it. Those that
 // budgets protect are told to the trace alone.
 func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Selection, error) {
+	if q.tenants != nil {
+		test := q.testOn(s.node, run, runs)
+		selection, err := q.tenants.selectOn(&test, s.index, q.prepared)
+		if len(selection.Victims) > 0 {
+			trace.removed(s.node, selection.Victims, Status{}, run)
+		}
+		return selection, err
+	}
 	c := NodeCase{
 		Preemptor:    q.preemptor,
 		Node:         s.node,

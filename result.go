@@ -13,17 +13,20 @@ type Result struct {
 	Preemptor *Pod
 	Outcome   Outcome
 	// Reason says why not, for the outcomes ineligible, waiting and, where extenders
-	// left no node, unhelpful. [Examination.Message] has the reasons node by node.
+	// left no node or no victims can meet a queue's limit, unhelpful.
+	// [Examination.Message] has the reasons node by node.
 	Reason string
 	// Node is the node to clear (preempt), the one that is being cleared (waiting),
 	// or one that takes the preemptor as it is (fits): the one that it is nominated
 	// to, or else the first.
 	Node *Node
-	// Victims have to go from the node and, with atomic groups, from others, most
+	// Victims have to go from the node and, with atomic groups or quotas, from others, most
 	// important first.
 	Victims []*Victim
 	// Violations counts the pods among them whose eviction violates a budget.
 	Violations int
+	// Borrowings says which of the victims' queues were over which guarantee, by how much.
+	Borrowings []Borrowing
 	// Exact says that with [VictimsBest] no node and no set of victims is better by
 	// the evaluator's orders, or that there are none, of the nodes that were looked
 	// at. It is false where a search had to end early, and for the reprieve.
@@ -140,7 +143,7 @@ func (c *Cluster) preempt(preemptor *Pod, best *Candidate) Result {
 		}
 	}
 	for _, p := range c.nominated[best.Node.Name] {
-		if p.Priority < preemptor.Priority && !samePod(p, preemptor) {
+		if yields(p, preemptor, preemptor.Priority) && !samePod(p, preemptor) {
 			r.ClearNominations = append(r.ClearNominations, p)
 		}
 	}

@@ -3,6 +3,7 @@ package kube
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -26,6 +27,10 @@ type Objects struct {
 	CompositePodGroups   []*schedulingv1alpha3.CompositePodGroup
 	// Namespaces are needed where a pod affinity term has a namespace selector.
 	Namespaces []*v1.Namespace
+	// Queues are the tenants, which Kubernetes has no objects for. QueueOf names the queue of a pod,
+	// "" for none; see [QueueByLabel]. Nil names none.
+	Queues  []*preemption.Queue
+	QueueOf func(p *v1.Pod) string
 }
 
 // State converts all objects. The error joins all that is wrong, an
@@ -34,7 +39,7 @@ type Objects struct {
 // Left out, as they are by kube-scheduler, are finished pods and pods on nodes
 // that are not there (any more).
 func (o *Objects) State(release preemption.Release) (preemption.ClusterState, error) {
-	s := preemption.ClusterState{Release: release}
+	s := preemption.ClusterState{Release: release, Queues: slices.Clone(o.Queues)}
 	if err := o.missing(); err != nil {
 		return preemption.ClusterState{}, err
 	}
@@ -50,7 +55,7 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 		if Finished(p) || p.Spec.NodeName != "" && !known[p.Spec.NodeName] {
 			continue
 		}
-		pod, err := PodForRelease(release, p, classes)
+		pod, err := podInQueue(release, p, classes, o.QueueOf)
 		s.Pods, errs = collect(s.Pods, pod, errs, err)
 	}
 	for _, b := range o.PodDisruptionBudgets {

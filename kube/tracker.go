@@ -41,6 +41,7 @@ type Tracker struct {
 	assumed map[key]assumption
 	changed chan struct{}
 	classes *PriorityClasses
+	queueOf func(*v1.Pod) string
 	// wrong is why an object that should be in the cluster is not.
 	wrong map[key]error
 }
@@ -300,7 +301,7 @@ func (t *Tracker) syncPod(k key) error {
 	var p *preemption.Pod
 	var err error
 	if o, ok := t.objects[k].(*v1.Pod); ok && !Finished(o) && (o.Spec.NodeName == "" || t.objects[nodeKey(o.Spec.NodeName)] != nil) {
-		p, err = PodForRelease(c.Release(), o, t.classes)
+		p, err = podInQueue(c.Release(), o, t.classes, t.queueOf)
 	}
 	if node := t.assumedNode(k); node != "" && p != nil {
 		p.NodeName = node

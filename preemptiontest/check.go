@@ -25,7 +25,13 @@ type Settings struct {
 // set is better on nodes with at most s.Most potential victims. The view is the cluster
 // decided on, budgets in its order. With Sampling or Statuses only the chosen node is
 // looked at, with Extenders, who may take any, none. The error says all that is wrong.
+//
+// If the view is a cluster with queues or elastic groups, the check is that of [CheckGang] for a
+// gang of one.
 func CheckResult(view preemption.View, budgets []*preemption.PodDisruptionBudget, preemptor *preemption.Pod, result *preemption.Result, s Settings) error {
+	if c, ok := view.(*preemption.Cluster); ok && hasTenants(c) {
+		return checkTenantResult(c, preemptor, result, s)
+	}
 	e, filters := &s.Evaluator, s.Evaluator.Filters
 	if filters == nil {
 		filters = preemption.DefaultFilters()

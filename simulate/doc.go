@@ -26,6 +26,11 @@
 // sooner than its back-off allows: one second after the first cycle, doubling up
 // to ten.
 //
+// The cluster's queues and elastic groups apply to every decision. With queues, sleeping pods are
+// tried again whenever a queue's use changes. The rules between tenants keep a victim from evicting
+// its preemptor, but not longer cycles: [Report.Cycle] reports those. Re-created members of a gang
+// wait for its required ones, and go to the domain of those that are still bound.
+//
 // By default controllers act at once: a Deployment's pod is re-created as soon as its
 // deletion begins, and what a budget allows follows the healthy pods without
 // delay. [World.Workloads] adds the Deployment, StatefulSet, DaemonSet and Job

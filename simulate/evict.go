@@ -9,7 +9,7 @@ import (
 // preempt carries out what the evaluator has decided for a pod.
 func (s *Simulation) preempt(t *task, l *life, r *preemption.Result) error {
 	moves := l.node != "" && l.node != r.Node.Name
-	at := s.record(Preemption{By: l.pod, Node: r.Node.Name, Victims: r.Delete, Waiting: r.Terminating, Parent: l.cause, line: l.index})
+	at := s.record(Preemption{By: l.pod, Node: r.Node.Name, Victims: r.Delete, Waiting: r.Terminating, Borrowings: r.Borrowings, Parent: l.cause, line: l.index})
 	victims := s.victims(r.Delete)
 	violations := s.judge(victims, at, r.Violations)
 	if err := s.cluster.Commit(r); err != nil {

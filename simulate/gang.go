@@ -10,14 +10,18 @@ import (
 // A gang is a group of pods that are scheduled together.
 type gang struct {
 	spec  *preemption.Gang
-	bound int   // members on a node and not terminating
-	task  *task // of the pending ones; nil: there are none
+	bound int    // members on a node and not terminating
+	task  *task  // of the pending ones; nil: there are none
+	node  string // of the member that was bound last
 }
 
 func (s *Simulation) addGang(g *preemption.Gang) error {
 	n := name{g.Namespace, g.Name}
 	if s.gangs[n] != nil {
 		return fmt.Errorf("simulate: gang %s is there twice", g)
+	}
+	if g.Required < 0 || g.Required > len(g.Members) {
+		return fmt.Errorf("simulate: gang %s: %d required of %d members: want a number from 0 to that of the members", g, g.Required, len(g.Members))
 	}
 	s.gangs[n] = &gang{spec: g}
 	for _, m := range g.Members {
@@ -69,14 +73,20 @@ func (s *Simulation) tryGang(t *task) error {
 		s.waits(t, fmt.Sprintf("for %s of gang %s", plural(g.missing()-len(t.members), "more member"), g.spec))
 		return nil
 	}
+	required, absent := s.requiredFirst(t)
+	if absent != nil {
+		s.waits(t, fmt.Sprintf("for required member %s of gang %s", absent, g.spec))
+		return nil
+	}
 	asked := &preemption.Gang{
 		Namespace: g.spec.Namespace, Name: g.spec.Name, Priority: g.spec.Priority, Policy: g.spec.Policy,
-		MinCount: g.missing(),
+		MinCount: g.missing(), Required: required, Within: g.spec.Within,
 	}
 	for _, l := range t.members {
 		asked.Members = append(asked.Members, s.cluster.Pod(l.pod.Namespace, l.pod.Name))
 	}
 	evaluator := s.configured(asked.Members[0])
+	s.confine(&evaluator, g)
 	r, err := evaluator.PreemptGroup(s.ctx, s.cluster, asked, s.planner())
 	if err == nil {
 		err = s.decided(t, Decision{Evaluator: evaluator, Gang: r})
@@ -104,6 +114,44 @@ func (s *Simulation) tryGang(t *task) error {
 		}
 	}
 	return nil
+}
+
+// requiredFirst moves the pending lives of the gang's required members to the front and counts
+// them. It returns a required member that is neither pending nor bound, if there is one.
+func (s *Simulation) requiredFirst(t *task) (count int, absent *preemption.Pod) {
+	spec := t.gang.spec
+	for _, m := range spec.Members[:spec.Required] {
+		line := s.byName[nameOf(m)]
+		if line != nil && line.last.phase == phaseBound {
+			continue
+		}
+		i := slices.IndexFunc(t.members, func(l *life) bool { return l.line == line })
+		if i < 0 {
+			return 0, m
+		}
+		l := t.members[i]
+		t.members = slices.Insert(slices.Delete(t.members, i, i+1), count, l)
+		count++
+	}
+	return count, nil
+}
+
+// confine keeps further members of a gang in the domain of those that are bound.
+func (s *Simulation) confine(e *preemption.Evaluator, g *gang) {
+	key := g.spec.Within
+	if key == "" || g.bound == 0 {
+		return
+	}
+	domain := s.cluster.Node(g.node).Labels[key]
+	if e.Filters == nil {
+		e.Filters = preemption.DefaultFilters()
+	}
+	e.Filters = append(slices.Clip(e.Filters), preemption.NodeFilter("GangDomain", func(_ *preemption.Pod, n *preemption.Node) preemption.Status {
+		if n.Labels[key] == domain {
+			return preemption.Status{}
+		}
+		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were outside the domain of the gang's bound members"}}
+	}))
 }
 
 func (s *Simulation) planner() preemption.Planner {
@@ -136,7 +184,7 @@ func (s *Simulation) bindGang(t *task, r *preemption.GangResult) error {
 func (s *Simulation) preemptFor(t *task, r *preemption.GangResult) error {
 	first := t.members[0]
 	at := s.record(Preemption{
-		By: first.pod, Gang: t.gang.spec, Victims: r.Delete, Waiting: r.Terminating, Parent: first.cause, line: first.index,
+		By: first.pod, Gang: t.gang.spec, Victims: r.Delete, Waiting: r.Terminating, Borrowings: r.Borrowings, Parent: first.cause, line: first.index,
 	})
 	victims := s.victims(r.Delete)
 	violations := s.judge(victims, at, r.Violations)

@@ -58,7 +58,7 @@ func (s *Simulation) bind(l *life, node string) error {
 	s.move(l, phaseBound, node)
 	s.room[s.cluster.Node(node)].add(&p, 1)
 	if l.gang != nil {
-		l.gang.bound++
+		l.gang.bound, l.gang.node = l.gang.bound+1, node
 	}
 	l.task = nil
 	l.history.place(s.now)

@@ -138,6 +138,10 @@ func (s *Simulation) begin(n *line, p *preemption.Pod) *life {
 // move changes where a life stands, and keeps the sum of fingerprints.
 func (s *Simulation) move(l *life, to phase, node string) {
 	s.sum -= l.fingerprint()
+	moved := l.phase != to || l.node != node
 	l.phase, l.node = to, node
 	s.sum += l.fingerprint()
+	if moved && len(s.cluster.Queues()) > 0 {
+		s.wake() // a queue's use has changed, and with it what others may reclaim or admit
+	}
 }

@@ -120,6 +120,8 @@ type Preemption struct {
 	Node string           // of a single pod
 	// Victims were evicted; Waiting were on their way out already.
 	Victims, Waiting []*preemption.Pod
+	// Borrowings says which of the victims' queues were over their guarantees.
+	Borrowings []preemption.Borrowing
 	// Parent is the preemption of which the preemptor is a victim that was
 	// re-created, -1 if it is none: then it came by itself.
 	Parent int

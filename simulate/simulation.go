@@ -194,7 +194,7 @@ func (s *Simulation) outside(at time.Duration, p *preemption.Pod, rank int32, do
 // countBound counts a pod that is bound at the start.
 func (s *Simulation) countBound(p *preemption.Pod) {
 	if g := s.gangOf(p); g != nil {
-		g.bound++
+		g.bound, g.node = g.bound+1, p.NodeName
 	}
 	o, condition, healthy := s.owner(p), s.condition(p), 1
 	if condition&Unready != 0 {

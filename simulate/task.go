@@ -184,7 +184,11 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 	case preemption.OutcomeIneligible:
 		s.waits(t, r.Reason)
 	default:
-		s.waits(t, "no node takes it, and preemption does not help")
+		reason := "no node takes it, and preemption does not help"
+		if l.pod.Queue != "" {
+			reason = cmp.Or(r.Reason, reason)
+		}
+		s.waits(t, reason)
 	}
 	if r.Nomination == preemption.ClearNomination && l.node != "" {
 		return s.disclaim(l)

@@ -140,6 +140,9 @@ func (r *Report) writeTrees(b *strings.Builder, as naming) {
 		} else {
 			fmt.Fprintf(b, " waits for %s", as.pods(p.Waiting))
 		}
+		for _, borrowing := range p.Borrowings {
+			fmt.Fprintf(b, "; %s", borrowing)
+		}
 		if p.Caused > 0 {
 			fmt.Fprintf(b, "; %s in turn, %d deep", plural(p.Caused, "eviction"), p.Depth)
 		}

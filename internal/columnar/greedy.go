@@ -8,7 +8,7 @@ import (
 )
 
 // The reprieve of a node by arithmetic, in a look at the residents from the first victim
-// on. docs/engine.md, "Why it is exact", has the proofs (T1, T2, limits); evaluate.go its
+// on. docs/engine.md, "Why it is exact", has the proofs; evaluate.go its
 // slow twin, resident by resident.
 
 // A shortage is a dimension in which something is missing with no resident gone. The

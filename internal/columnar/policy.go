@@ -322,7 +322,7 @@ func (x *search) coverUnits(r *row) {
 // of their cost: with another order of the criteria, or of the victims.
 func (x *search) searchEvery() {
 	for node := range x.rows {
-		if !x.possible(node) || !x.besideHeld(&x.levels[x.top].clean, node, 1) {
+		if x.Refused.Has(node) || !x.possible(node) || !x.besideHeld(&x.levels[x.top].clean, node, 1) {
 			continue
 		}
 		if bound, ok := x.plainBound(node); ok && x.beats(&bound, node) {

@@ -11,7 +11,7 @@ type Query struct {
 	// Open says whether a node is in question at all; it is asked at most once a
 	// node. Nil: all are.
 	Open func(node int) bool
-	// Refused are nodes that Open is known to refuse. Those that come up while Fits is at work
+	// Refused are nodes that are out of the question. Those that come up while Fits is at work
 	// may be put in.
 	Refused NodeSet
 	// Blocked reports whether the preemptor can not run beside a pod of the node,

@@ -191,7 +191,7 @@ func (x *search) close(node int) { x.closed[node/blockSize] |= 1 << (node % bloc
 // no bound holds.
 func (x *search) searchOdd() {
 	for node := range x.rows {
-		if x.rows[node].odd > 0 && x.possible(node) {
+		if x.rows[node].odd > 0 && !x.Refused.Has(node) && x.possible(node) {
 			x.evaluate(node, 0, nil)
 		}
 	}

@@ -294,6 +294,9 @@ func (t *Table) Residents(node, from int) iter.Seq2[int, Resident] {
 // be modified.
 func (t *Table) Priorities(node int) []int32 { return t.rows[node].priorities }
 
+// Start returns the start of one of them, by its index.
+func (t *Table) Start(node, i int) int64 { return t.rows[node].residents[i].start }
+
 // FirstBelow returns the index of the first of them of lower priority than that.
 func (t *Table) FirstBelow(node int, priority int32) int { return t.rows[node].below(priority) }
 

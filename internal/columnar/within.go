@@ -7,7 +7,7 @@ import (
 
 // The search of one level for nodes that need no violation: by how many victims these take
 // at least, and where that is the same blocks whose victims may have started late come first.
-// docs/engine.md, "Numbers of victims", has the proof.
+// docs/engine.md, "Number of victims", has the proof.
 
 // searchLevel looks at the nodes that have enough with the clean residents up to level k
 // gone. Nodes that have enough below have been closed, or are worse than the best.

@@ -149,6 +149,7 @@ func conclude(x *preemption.Examination, out *output) {
 	if x.Violations > 0 {
 		out.printf("  violations %d", x.Violations)
 	}
+	printBorrowings(x.Borrowings, out)
 	if x.DecidedBy != "" {
 		out.printf("  decided by %s", x.DecidedBy)
 	}

@@ -30,7 +30,7 @@
 //	node NAME cpu=4 pods=110 taint=KEY=VALUE:EFFECT unschedulable zone=a
 //	pod NAME on=NODE prio=10 cpu=2 app=web start=5 uid=U group=G port=80/TCP@10.0.0.1
 //	    terminating=preemption|other nominated=NODE policy=never selector=KEY=VALUE
-//	    owner=KIND/NAME
+//	    owner=KIND/NAME in QUEUE
 //	    toleration=(key=K op=Exists value=V effect=NoSchedule)
 //	    node-affinity=(expr=(gen Gt 2) field=(metadata.name In n1))
 //	    pod-affinity=(TERM) anti-affinity=(TERM)
@@ -38,7 +38,8 @@
 //	        affinity-policy=Ignore taints-policy=Honor SELECTOR)
 //	namespace NAME team=a
 //	pdb NAME allowed=1 disrupted=a,b app=web expr=(KEY In V,V) selector=empty|none
-//	group NAME prio=10 mode=all|single parent=COMPOSITE
+//	queue NAME parent=QUEUE guarantee=(cpu=4 memory=8Gi) limit=(cpu=8)
+//	group NAME prio=10 mode=all|single parent=COMPOSITE min=2
 //	composite NAME prio=10 mode=all|single parent=COMPOSITE
 //
 // A node takes 110 pods unless it says otherwise; pods=unset leaves it unsaid. A
@@ -54,9 +55,9 @@
 //
 //	cluster                the objects to start from, and the default evaluator;
 //	                       prints what is wrong with them
-//	update                 add|update node|pod …, set group|composite|pdb|namespace …,
+//	update                 add|update node|pod …, set group|composite|pdb|namespace|queue …,
 //	                       remove KIND NAME, nominate POD NODE; prints errors
-//	state                  the pods on each node and nominated to it
+//	state                  the pods on each node and nominated to it; what queues use
 //	warnings               Cluster.Warnings
 //	evaluator              how decisions are made, see below
 //	select node=NODE H     victim selection on one node, step by step
@@ -103,7 +104,8 @@
 // they say otherwise; on=NODE is where they are placed. If none says so the placer
 // is LeastAllocated.
 //
-//	gang NAME prio=10 min=2 policy=preempts|never planner=given|best message|explain
+//	gang NAME prio=10 min=2 required=1 within=LABEL policy=preempts|never
+//	    planner=given|best message|explain
 //	member POD on=NODE cpu=1 …
 //
 // The planner is GivenPlacement unless it is best: BestPlacement. With message or

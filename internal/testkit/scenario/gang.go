@@ -42,6 +42,7 @@ func (w *world) gang(b *Block) (string, error) {
 	g := q.gang
 	g.Namespace, g.Name = splitName(f.word("the gang's name"))
 	g.Priority, g.MinCount = int32(f.number("prio", 32)), int(f.number("min", 32))
+	f.confine(g)
 	g.Policy = choice(f, "policy", gangPolicies, "unset, preempts or never")
 	if err := f.done(); err != nil {
 		return "", err
@@ -174,6 +175,7 @@ func concludeGang(r *preemption.GangResult, best bool, out *output) {
 	if r.Violations > 0 {
 		out.printf("  violations %d", r.Violations)
 	}
+	printBorrowings(r.Borrowings, out)
 	if d := r.Disruptions; d.PodGroups+d.CompositePodGroups > 0 {
 		out.printf("  disruptions: pods %d, groups %d, composites %d", d.Pods, d.PodGroups, d.CompositePodGroups)
 	}

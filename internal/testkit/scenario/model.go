@@ -15,6 +15,7 @@ type model struct {
 	composites []*preemption.CompositePodGroup
 	budgets    []*preemption.PodDisruptionBudget
 	namespaces []*preemption.Namespace
+	queues     []*preemption.Queue
 	// own is the nominated node that a pod itself names, by namespace and name,
 	// where a nomination has had the last word since.
 	own map[string]string
@@ -23,7 +24,7 @@ type model struct {
 // modelOf reads the lists off a cluster.
 func modelOf(c *preemption.Cluster) model {
 	s := c.State()
-	m := model{nodes: s.Nodes, pods: s.Pods, groups: s.PodGroups, composites: s.CompositePodGroups, budgets: s.DisruptionBudgets, namespaces: s.Namespaces}
+	m := model{nodes: s.Nodes, pods: s.Pods, groups: s.PodGroups, composites: s.CompositePodGroups, budgets: s.DisruptionBudgets, namespaces: s.Namespaces, queues: s.Queues}
 	for _, p := range m.pods {
 		if known := c.Pod(p.Namespace, p.Name); known != p {
 			m.setOwn(p, known.NominatedNode)
@@ -57,7 +58,7 @@ func nominated(p *preemption.Pod, node string) *preemption.Pod {
 func (m *model) state(r preemption.Release) preemption.ClusterState {
 	return preemption.ClusterState{
 		Release: r, Nodes: m.nodes, Pods: m.pods,
-		PodGroups: m.groups, CompositePodGroups: m.composites, DisruptionBudgets: m.budgets, Namespaces: m.namespaces,
+		PodGroups: m.groups, CompositePodGroups: m.composites, DisruptionBudgets: m.budgets, Namespaces: m.namespaces, Queues: m.queues,
 	}
 }
 
@@ -85,6 +86,10 @@ func (m *model) add(l *line) (known bool, err error) {
 	case "namespace":
 		n, err := l.namespace()
 		m.namespaces = append(m.namespaces, n)
+		return true, err
+	case "queue":
+		q, err := l.queue()
+		m.queues = append(m.queues, q)
 		return true, err
 	case "pdb":
 		b, err := l.budget()

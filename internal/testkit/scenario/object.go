@@ -110,6 +110,7 @@ func (f *fields) pod() *preemption.Pod {
 	p := &preemption.Pod{}
 	full := f.word("the pod's name")
 	p.Namespace, p.Name = splitName(full)
+	p.Queue = f.inQueue()
 	p.UID = joinName(p.Namespace, p.Name)
 	if uid, ok := f.take("uid"); ok {
 		p.UID = uid
@@ -227,19 +228,22 @@ func (f *fields) labelSelector() *preemption.Selector {
 
 var modes = map[string]preemption.DisruptionMode{"all": preemption.DisruptAll, "single": preemption.DisruptSingle}
 
-// group reads "group NAME prio=… mode=… parent=…".
+// group reads "group NAME prio=… mode=… parent=… min=…".
 func (l *line) group() (*preemption.PodGroup, error) {
 	f := l.fields()
 	g := &preemption.PodGroup{}
 	g.Namespace, g.Name = splitName(f.word("the group's name"))
 	g.Priority, g.DisruptionMode, g.Parent = int32(f.number("prio", 32)), choice(f, "mode", modes, "all or single"), f.text("parent")
+	if l.verb == "group" {
+		g.MinCount = int(f.number("min", 32))
+	}
 	return g, f.done()
 }
 
 // composite reads "composite NAME prio=… mode=… parent=…".
 func (l *line) composite() (*preemption.CompositePodGroup, error) {
 	g, err := l.group()
-	return (*preemption.CompositePodGroup)(g), err
+	return &preemption.CompositePodGroup{Namespace: g.Namespace, Name: g.Name, Priority: g.Priority, DisruptionMode: g.DisruptionMode, Parent: g.Parent}, err
 }
 
 // nameOf names a victim, seen from a node: the pod, or the group with its pods

@@ -143,6 +143,7 @@ func (w *world) outside(world *simulate.World, l *line) error {
 		}
 	case "gang":
 		g := &preemption.Gang{Priority: int32(f.number("prio", 32)), MinCount: int(f.number("min", 32))}
+		f.confine(g)
 		g.Policy = choice(f, "policy", gangPolicies, "unset, preempts or never")
 		g.Namespace, g.Name = splitName(f.word("the gang's name"))
 		world.Gangs = append(world.Gangs, g)

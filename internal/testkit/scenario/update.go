@@ -134,6 +134,8 @@ func (l *line) place(object *line) (change, error) {
 				m.namespaces = put(m.namespaces, n, func(o *preemption.Namespace) bool { return o.Name == n.Name })
 			},
 		}, nil
+	case l.verb == "set" && object.verb == "queue":
+		return setQueue(one.queues[0]), nil
 	case l.verb == "set" && object.verb == "group":
 		g := one.groups[0]
 		return change{
@@ -198,6 +200,8 @@ func (m *model) nominate(p *preemption.Pod, node string) change {
 
 func removal(kind, namespace, name string) (change, bool) {
 	switch kind {
+	case "queue":
+		return removeQueue(name), true
 	case "node":
 		return change{
 			func(c *preemption.Cluster) error { return c.RemoveNode(name) },

@@ -135,6 +135,7 @@ func (w *world) describe(c *preemption.Cluster) string {
 		}
 		out.row(row...)
 	}
+	describeQueues(c, &out)
 	return out.String()
 }
 

@@ -1,0 +1,236 @@
+package preemption
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"example.com/preemption/internal/quota"
+)
+
+// queueState is what a cluster keeps of its queues. Without queues it is empty, and pod events do
+// not touch it.
+type queueState struct {
+	list []*Queue
+	// usage counts the pods that are nominated, and those that are bound and not terminating.
+	usage   quota.Usage
+	members []int   // by queue: its pods, whatever their state
+	ofPod   []int32 // by pod: its queue, or the complement (^) if it is bound and terminating
+	amounts []int64 // scratch of updates
+}
+
+// hasTenants reports whether decisions follow the rules between tenants.
+func (c *Cluster) hasTenants() bool {
+	return len(c.queues.list) > 0 || c.elasticGroups > 0 && c.release.rules().groupsAreAtomic
+}
+
+// Queues returns the queues in the order in which they were added. The slice must not be modified
+// and is valid until the next update.
+func (c *Cluster) Queues() []*Queue { return c.queues.list }
+
+// QueueUse returns what the pods of a queue and of those below it use of each resource that some
+// guarantee or limit names; nil if there is no such queue. Nominated pods count, terminating ones
+// do not.
+func (c *Cluster) QueueUse(name string) Resources {
+	if len(c.queues.list) == 0 {
+		return nil
+	}
+	u := c.queues.usage
+	q, known := u.Find(name)
+	if !known {
+		return nil
+	}
+	use := make(Resources)
+	for r, resource := range u.Resources() {
+		use[resource] = u.Use(q, r)
+	}
+	return use
+}
+
+// SetQueue adds the queue, or replaces the one of the same name. It is an error if its parent is
+// unknown or has pods, if it would be its own ancestor, or if an amount is negative. It takes
+// O(queues), and O(pods) if it is the first to name a resource.
+func (c *Cluster) SetQueue(q *Queue) error {
+	if q == nil {
+		return errors.New("preemption: the queue is nil")
+	}
+	list := slices.Clone(c.queues.list)
+	if i := c.queueIndex(q.Name); i >= 0 {
+		list[i] = q
+	} else {
+		list = append(list, q)
+	}
+	tree, err := newQueueTree(list)
+	if err != nil {
+		return err
+	}
+	if i := c.queueIndex(q.Parent); i >= 0 && c.queues.members[i+1] > 0 {
+		return fmt.Errorf("preemption: queue %s: its parent %s has %s, and only a leaf may: move them to another queue first",
+			q.Name, q.Parent, plural(c.queues.members[i+1], "pod"))
+	}
+	c.ready()
+	if old := &c.queues; len(old.list) > 0 {
+		if usage, ok := old.usage.Carry(tree); ok {
+			old.list, old.usage, old.members = list, usage, append(old.members, make([]int, tree.Len()-len(old.members))...)
+			return nil
+		}
+	}
+	c.countQueues(list, tree)
+	return nil
+}
+
+// RemoveQueue removes the queue of that name. It is an error if it still has pods or queues below
+// it. It takes O(queues + pods).
+func (c *Cluster) RemoveQueue(name string) error {
+	i := c.queueIndex(name)
+	switch {
+	case i < 0:
+		return fmt.Errorf("preemption: queue %s: there is no queue of that name to remove", name)
+	case c.queues.usage.Inner(i + 1):
+		return fmt.Errorf("preemption: queue %s: it is the parent of other queues: remove these first", name)
+	case c.queues.members[i+1] > 0:
+		return fmt.Errorf("preemption: queue %s: it has %s: remove or move them first", name, plural(c.queues.members[i+1], "pod"))
+	}
+	list := slices.Delete(slices.Clone(c.queues.list), i, i+1)
+	tree, err := newQueueTree(list)
+	if err == nil {
+		c.countQueues(list, tree)
+	}
+	return err
+}
+
+func (c *Cluster) queueIndex(name string) int {
+	return slices.IndexFunc(c.queues.list, func(q *Queue) bool { return q.Name == name })
+}
+
+func newQueueTree(list []*Queue) (*quota.Tree, error) {
+	queues := make([]quota.Queue, len(list))
+	for i, q := range list {
+		if q == nil {
+			return nil, at("queue", i, true, nil)
+		}
+		queues[i] = quota.Queue{Name: q.Name, Parent: q.Parent, Guarantee: q.Guarantee, Limit: q.Limit}
+	}
+	tree, err := quota.New(queues)
+	if err != nil {
+		return nil, fmt.Errorf("preemption: %w", err)
+	}
+	return tree, nil
+}
+
+// countQueues makes these the queues and counts every pod, all of whose queues are leaves of them.
+func (c *Cluster) countQueues(list []*Queue, tree *quota.Tree) {
+	if c.queues = (queueState{}); len(list) == 0 {
+		return
+	}
+	c.queues = queueState{list: list, usage: quota.NewUsage(tree), members: make([]int, tree.Len()), ofPod: make([]int32, len(c.pods.entries))}
+	for id := range c.pods.entries {
+		if c.pods.entries[id].pod != nil {
+			c.enterQueue(int32(id))
+		}
+	}
+}
+
+// checkQueueName returns an error unless the pod names no queue or a leaf.
+func (c *Cluster) checkQueueName(p *Pod) error {
+	if p.Queue == "" {
+		return nil
+	}
+	q, known := 0, false
+	if len(c.queues.list) > 0 {
+		q, known = c.queues.usage.Find(p.Queue)
+	}
+	if !known {
+		return fmt.Errorf("preemption: pod %s: its queue %s is unknown: add the queue first", p, p.Queue)
+	}
+	if c.queues.usage.Inner(q) {
+		return fmt.Errorf("preemption: pod %s: its queue %s has queues below it: name a leaf", p, p.Queue)
+	}
+	return nil
+}
+
+// checkQueue is checkQueueName for a pod that is added. A bound one has to be in the queue of its
+// group's other bound pods.
+func (c *Cluster) checkQueue(p *Pod) error {
+	if err := c.checkQueueName(p); err != nil || len(c.queues.list) == 0 || p.Group == "" || p.NodeName == "" {
+		return err
+	}
+	if others := c.inGroup[objectKey{p.Namespace, p.Group}]; len(others) > 0 {
+		if other := c.pods.at(others[0]).pod; other.Queue != p.Queue {
+			return fmt.Errorf("preemption: pod %s: it is in %s, but pod %s of its group %s is in %s: a group has one queue",
+				p, queueName(p.Queue), other, p.Group, queueName(other.Queue))
+		}
+	}
+	return nil
+}
+
+// enterQueue counts a pod that has its place in the cluster.
+func (c *Cluster) enterQueue(id int32) {
+	s := &c.queues
+	if len(s.list) == 0 {
+		return
+	}
+	for int(id) >= len(s.ofPod) {
+		s.ofPod = append(s.ofPod, 0)
+	}
+	e := c.pods.at(id)
+	q, _ := s.usage.Find(e.pod.Queue)
+	if s.ofPod[id] = int32(q); e.home != none && e.pod.Termination != NotTerminating {
+		s.ofPod[id] = ^int32(q)
+	}
+	c.account(id, +1)
+}
+
+// leaveQueue undoes enterQueue, while the pod still has its place.
+func (c *Cluster) leaveQueue(id int32) {
+	if len(c.queues.list) > 0 {
+		c.account(id, -1)
+	}
+}
+
+func (c *Cluster) account(id int32, sign int64) {
+	s := &c.queues
+	q, leaving := c.queueOf(id)
+	s.members[q] += int(sign)
+	if leaving || c.pods.at(id).home == none && c.nominations[id] == "" {
+		return
+	}
+	s.amounts = s.amounts[:0]
+	for _, resource := range s.usage.Resources() {
+		s.amounts = append(s.amounts, quotaRequest(c.pods.at(id).pod, resource))
+	}
+	s.usage.Add(q, s.amounts, sign)
+}
+
+// queueOf returns the queue of a pod. With queues it also reports whether the pod is terminating.
+func (c *Cluster) queueOf(id int32) (q int, leaving bool) {
+	if int(id) >= len(c.queues.ofPod) {
+		return quota.Implicit, false
+	}
+	x := c.queues.ofPod[id]
+	return int(max(x, ^x)), x < 0
+}
+
+func (s *queueState) clone() queueState {
+	return queueState{list: s.list, usage: s.usage.Clone(), members: slices.Clone(s.members), ofPod: slices.Clone(s.ofPod)}
+}
+
+// setPodGroup stores a pod group, or removes it if g is nil.
+func (c *Cluster) setPodGroup(key objectKey, g *PodGroup) {
+	if c.groups.pod[key].elastic() {
+		c.elasticGroups--
+	}
+	if g.elastic() {
+		c.elasticGroups++
+	}
+	if c.groups.pod[key] = g; g == nil {
+		delete(c.groups.pod, key)
+	}
+}
+
+func validatePodGroup(g *PodGroup) error {
+	if g.MinCount < 0 {
+		return fmt.Errorf("preemption: pod group %s/%s: its minimum count is %d: want zero for all pods, or more", g.Namespace, g.Name, g.MinCount)
+	}
+	return validateGroup("pod group", g.Name)
+}

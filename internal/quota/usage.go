@@ -1,0 +1,87 @@
+package quota
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+)
+
+// Usage is what each queue of a tree uses: the sum over its subtree.
+type Usage struct {
+	*Tree
+	sums []sum // by queue, then resource
+}
+
+// A sum has 128 bits: the requests of a whole cluster may exceed 64.
+type sum struct{ high, low uint64 }
+
+func (s *sum) add(o sum) {
+	var carry uint64
+	s.low, carry = bits.Add64(s.low, o.low, 0)
+	s.high += o.high + carry
+}
+
+// minus returns the difference to an amount that is not negative, at most the largest int64.
+func (s sum) minus(amount int64) int64 {
+	low, borrow := bits.Sub64(s.low, uint64(amount), 0)
+	if high := s.high - borrow; high == math.MaxUint64 || high == 0 && low <= math.MaxInt64 {
+		return int64(low)
+	}
+	return math.MaxInt64
+}
+
+// NewUsage returns the usage of a tree of which nothing is used.
+func NewUsage(t *Tree) Usage { return Usage{t, make([]sum, t.Len()*len(t.resources))} }
+
+// Clone returns an independent copy.
+func (u Usage) Clone() Usage { return Usage{u.Tree, slices.Clone(u.sums)} }
+
+// Carry returns the usage of another tree in which each leaf uses what the leaf of its name does
+// here. It reports false if that tree has a resource that this one does not count.
+func (u Usage) Carry(t *Tree) (Usage, bool) {
+	next := NewUsage(t)
+	for r, name := range t.resources {
+		was := slices.Index(u.resources, name)
+		if was < 0 {
+			return Usage{}, false
+		}
+		for q, name := range t.names {
+			if old, known := u.numbers[name]; known && !u.inner[old] {
+				next.addUp(q, r, u.at(old, was))
+			}
+		}
+	}
+	return next, true
+}
+
+func (u Usage) at(q, r int) sum { return u.sums[q*len(u.resources)+r] }
+
+func (u Usage) addUp(q, r int, amount sum) {
+	for ; q != None; q = u.parents[q] {
+		u.sums[q*len(u.resources)+r].add(amount)
+	}
+}
+
+// Add adds amounts, by resource, to a leaf and its ancestors, or takes them away if sign is -1.
+func (u Usage) Add(leaf int, amounts []int64, sign int64) {
+	for r, amount := range amounts {
+		if amount *= sign; amount != 0 {
+			u.addUp(leaf, r, sum{uint64(amount >> 63), uint64(amount)})
+		}
+	}
+}
+
+// Use returns what a queue uses of a resource, at most the largest int64.
+func (u Usage) Use(q, r int) int64 { return u.at(q, r).minus(0) }
+
+// OverGuarantee returns by how much a queue is over its guarantee; less than zero if it is under.
+func (u Usage) OverGuarantee(q, r int) int64 { return u.at(q, r).minus(u.Guarantee(q, r)) }
+
+// OverLimit returns by how much a queue is over its limit, zero if it is not.
+func (u Usage) OverLimit(q, r int) int64 {
+	limit := u.limits[q*len(u.resources)+r]
+	if limit == unlimited {
+		return 0
+	}
+	return max(u.at(q, r).minus(limit), 0)
+}

@@ -1,0 +1,236 @@
+package preemptiontest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"example.com/preemption"
+)
+
+// CheckGang checks a decision for a gang against the definitions of docs/tenants.md, before it is
+// committed:
+//
+//   - The plan is legal: enough members fit where they are placed, the required ones among them and
+//     all in one domain, and the rules on limits, minimums, priority and guarantees hold.
+//   - In a cluster with queues or elastic groups no victim can be spared, and the violations are
+//     counted exactly. Where PDBs are respected there are none.
+//   - If the result is Exact and the cluster runs at most s.Most pods, no plan is better, and there
+//     is none if it is unhelpful. That tries every set of victims and every placement.
+//
+// Of the settings Evaluator and Most count. The error says all that is wrong.
+func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) error {
+	if len(r.Gang.Members) == 0 || r.Outcome == preemption.OutcomeIneligible || r.Outcome == preemption.OutcomeWaiting {
+		return nil
+	}
+	k := &planCheck{tenants: newTenants(c, &s.Evaluator, r.Gang), nodes: make([]*preemption.Node, len(r.Assignments))}
+	for i, a := range r.Assignments {
+		k.nodes[i] = a.Node
+	}
+	mayPreempt := r.Gang.Policy == preemption.GangPreempts || r.Gang.Policy == preemption.GangPolicyUnset &&
+		!slices.ContainsFunc(r.Gang.Members, func(p *preemption.Pod) bool { return p.PreemptionPolicy == preemption.PreemptNever })
+	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && mayPreempt, s.Most)
+}
+
+// checkTenantResult checks a single pod as a gang of one. Hooks that have a say in the choice
+// between nodes leave it open which plan is the best.
+func checkTenantResult(c *preemption.Cluster, p *preemption.Pod, r *preemption.Result, s Settings) error {
+	e := &s.Evaluator
+	if r.Outcome == preemption.OutcomeIneligible || r.Outcome == preemption.OutcomeWaiting || e.Statuses != nil || len(e.Extenders) > 0 {
+		return nil
+	}
+	g := &preemption.Gang{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Members: []*preemption.Pod{p}}
+	k := &planCheck{tenants: newTenants(c, e, g), nodes: []*preemption.Node{r.Node}, single: true}
+	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && e.Accept == nil && e.Sampling == nil && len(e.Orders) == 0, s.Most)
+}
+
+// A planCheck holds one plan against the definitions.
+type planCheck struct {
+	*tenants
+	nodes  []*preemption.Node // by member
+	single bool               // victims on other nodes are for quota alone
+	wrong  []error
+}
+
+func (k *planCheck) must(ok bool, format string, args ...any) {
+	if !ok {
+		k.wrong = append(k.wrong, fmt.Errorf("preemptor %s: "+format, append([]any{k.gang}, args...)...))
+	}
+}
+
+func (k *planCheck) run(outcome preemption.Outcome, victims []*preemption.Victim, violations int, exact bool, most int) error {
+	pods, gone := (&preemption.Candidate{Victims: victims}).Pods(), podSet{}
+	for _, p := range pods {
+		gone[p] = true
+	}
+	k.must(len(gone) == len(pods), "a pod is among the victims %v twice", pods)
+	k.must(len(pods) > 0 == (outcome == preemption.OutcomePreempt), "the outcome is %v, with victims %v", outcome, pods)
+	placed := k.placed(k.nodes)
+	if outcome != preemption.OutcomeUnhelpful {
+		rule := k.refusal(gone, k.nodes)
+		k.must(rule == "", "evicting %v breaks the rule: %s", pods, rule)
+		if rule == "" && hasTenants(k.cluster) {
+			k.must(violations == k.violations(gone), "%d violations, want %d", violations, k.violations(gone))
+			k.checkSpared(gone)
+		}
+	}
+	if all := k.bound(); exact && len(all) <= most && len(k.wrong) == 0 {
+		k.checkBest(all, len(placed), k.cost(gone))
+	}
+	return errors.Join(k.wrong...)
+}
+
+func (k *planCheck) bound() (pods []*preemption.Pod) {
+	for _, u := range k.units {
+		pods = append(pods, u.Pods...)
+	}
+	return pods
+}
+
+func (k *planCheck) placed(nodes []*preemption.Node) (members []*preemption.Pod) {
+	for i, n := range nodes {
+		if n != nil {
+			members = append(members, k.gang.Members[i])
+		}
+	}
+	return members
+}
+
+func (k *planCheck) least() int {
+	return max(cmp.Or(k.gang.MinCount, len(k.gang.Members)), k.gang.Required)
+}
+
+// refusal names a rule that a plan breaks, "" if it is legal.
+func (k *planCheck) refusal(gone podSet, nodes []*preemption.Node) string {
+	if len(k.placed(nodes)) < k.least() || slices.Contains(nodes[:k.gang.Required], nil) {
+		return "too few members, or not the required ones"
+	}
+	if rule := k.forbids(gone, k.placed(nodes)); rule != "" {
+		return rule
+	}
+	for i, n := range nodes {
+		if n != nil && !k.fits(gone, nodes[:i+1]) {
+			return "room"
+		}
+	}
+	return ""
+}
+
+func (k *planCheck) forbids(gone podSet, placed []*preemption.Pod) string {
+	rule := k.broken(gone, placed)
+	if rule == "" && k.evaluator.Budgets == preemption.BudgetsRespected && k.violations(gone) > 0 {
+		return "PDBs are respected"
+	}
+	return rule
+}
+
+// fits reports whether the last of some members fits on its node, in the domain of those before it.
+func (k *planCheck) fits(gone podSet, nodes []*preemption.Node) bool {
+	last := len(nodes) - 1
+	m, node := k.gang.Members[last], nodes[last]
+	if key := k.gang.Within; key != "" {
+		value, labelled := node.Labels[key]
+		if !labelled || slices.ContainsFunc(nodes, func(n *preemption.Node) bool { return n != nil && n.Labels[key] != value }) {
+			return false
+		}
+	}
+	view := overlay{k.cluster, map[*preemption.Node][]*preemption.Pod{}, podSet{}}
+	for _, n := range k.cluster.Nodes() {
+		view.pods[n] = slices.DeleteFunc(slices.Clone(k.cluster.PodsOn(n)), func(p *preemption.Pod) bool { return gone[p] })
+		for _, p := range k.cluster.NominatedTo(n.Name) {
+			view.bound[p] = k.isMember(p)
+		}
+	}
+	for i, n := range nodes[:last] {
+		if n != nil {
+			view.pods[n] = append(view.pods[n], k.gang.Members[i])
+		}
+	}
+	filters := k.evaluator.Filters
+	if filters == nil {
+		filters = preemption.DefaultFilters()
+	}
+	prepared, err := preemption.All(filters...).Prepare(m, view)
+	var status preemption.Status
+	if err == nil && prepared != nil {
+		var run preemption.DryRun
+		if run, err = prepared.Begin(node); err == nil {
+			status, err = preemption.FitsWithNominated(m, node, run, view.NominatedTo(node.Name))
+		}
+	}
+	k.must(err == nil, "node %s: %v", node.Name, err)
+	return err == nil && status.Fits()
+}
+
+// checkSpared puts back each pod, each victim, and the minimum of each group that ends.
+func (k *planCheck) checkSpared(gone podSet) {
+	victims, _ := k.victims(gone)
+	for _, u := range victims {
+		choices := [][]*preemption.Pod{u.Pods, u.core()}
+		for _, p := range u.Pods {
+			choices = append(choices, []*preemption.Pod{p})
+		}
+		for _, back := range choices {
+			fewer := maps.Clone(gone)
+			for _, p := range back {
+				delete(fewer, p)
+			}
+			k.must(len(back) == 0 || k.refusal(fewer, k.nodes) != "", "%v could be spared", back)
+		}
+	}
+}
+
+// checkBest looks for a plan that places more members, or as many at a lower cost.
+func (k *planCheck) checkBest(pods []*preemption.Pod, placed int, cost []int64) {
+	members := k.gang.Members
+	for set := range 1 << len(pods) {
+		gone := podSet{}
+		for i, p := range pods {
+			if set>>i&1 == 1 {
+				gone[p] = true
+			}
+		}
+		if _, ok := k.victims(gone); !ok {
+			continue
+		}
+		want := max(placed+1, k.least())
+		if placed > 0 && slices.Compare(k.cost(gone), cost) < 0 {
+			want = placed
+		}
+		for optional := range 1 << (len(members) - k.gang.Required) {
+			chosen := (optional+1)<<k.gang.Required - 1
+			var pods []*preemption.Pod
+			for i, m := range members {
+				if chosen>>i&1 == 1 {
+					pods = append(pods, m)
+				}
+			}
+			if len(pods) >= want && k.forbids(gone, pods) == "" && k.place(gone, chosen, nil) {
+				better := slices.SortedFunc(maps.Keys(gone), func(a, b *preemption.Pod) int { return cmp.Compare(a.String(), b.String()) })
+				k.must(false, "the result is exact, but placing %v by evicting %v is better", pods, better)
+				return
+			}
+		}
+	}
+}
+
+// place reports whether the chosen members after those with nodes find nodes too.
+func (k *planCheck) place(gone podSet, chosen int, nodes []*preemption.Node) bool {
+	switch next := len(nodes); {
+	case next == len(k.gang.Members):
+		return true
+	case chosen>>next&1 == 0:
+		return k.place(gone, chosen, append(nodes, nil))
+	}
+	return slices.ContainsFunc(k.cluster.Nodes(), func(n *preemption.Node) bool {
+		if k.single {
+			here := maps.Clone(gone)
+			if maps.DeleteFunc(here, func(p *preemption.Pod, _ bool) bool { return p.NodeName != n.Name }); !k.fits(here, []*preemption.Node{n}) {
+				return false
+			}
+		}
+		return k.fits(gone, append(nodes, n)) && k.place(gone, chosen, append(nodes, n))
+	})
+}

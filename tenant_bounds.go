@@ -1,0 +1,317 @@
+package preemption
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
+)
+
+// Lower bounds on the cost of plans, so that few nodes and few branches are searched.
+
+// An offer is an amount that one eviction frees, and its cost.
+type offer struct {
+	cost   planCost
+	amount int64
+}
+
+type offers []offer
+
+func (list offers) enough(missing int64) bool {
+	for i := 0; i < len(list) && missing > 0; i++ {
+		missing -= list[i].amount
+	}
+	return missing <= 0
+}
+
+// least bounds the cost of any of the offers that cover what is missing, which is more than zero:
+// each criterion by itself, and the start given that top. It reorders the list.
+func (list offers) least(missing int64) (cost planCost, possible bool) {
+	if !list.enough(missing) {
+		return cost, false
+	}
+
+	// It takes as many as the largest need.
+	slices.SortFunc(list, func(a, b offer) int { return cmp.Compare(b.amount, a.amount) })
+	n := 0
+	for left := missing; left > 0; n++ {
+		left -= list[n].amount
+	}
+
+	// One of them is the offer that completes the cheapest, or a dearer one.
+	slices.SortFunc(list, func(a, b offer) int {
+		return cmp.Or(cmp.Compare(a.cost.top, b.cost.top), cmp.Compare(b.cost.start, a.cost.start))
+	})
+	foreign := missing
+	for i, left := 0, missing; i < len(list); i++ {
+		if left > 0 {
+			cost.top, cost.start = list[i].cost.top, list[i].cost.start
+			left -= list[i].amount
+		}
+		if list[i].cost.own == 0 && foreign > 0 {
+			foreign -= list[i].amount
+		}
+	}
+	if foreign > 0 {
+		cost.own = 1
+	}
+
+	slices.SortFunc(list, func(a, b offer) int { return cmp.Compare(a.cost.sum, b.cost.sum) })
+	fewest := slices.MinFunc(list, func(a, b offer) int { return cmp.Compare(a.cost.pods, b.cost.pods) }).cost.pods
+	for _, o := range list[:n-1] {
+		cost.sum += o.cost.sum
+	}
+	cost.sum += max(list[n-1].cost.sum, score.Weight(int32(cost.top)))
+	cost.pods = int64(n) * fewest
+	return cost, true
+}
+
+// atLeast combines two bounds on one plan.
+func (c planCost) atLeast(o planCost) planCost {
+	both := c.plus(o)
+	both.violations, both.sum, both.pods = max(c.violations, o.violations), max(c.sum, o.sum), max(c.pods, o.pods)
+	return both
+}
+
+// unreachable is the bound where there is no plan.
+var unreachable = planCost{violations: math.MaxInt64 / 2}
+
+func (c planCost) reachable() bool { return c.violations < unreachable.violations }
+
+// nodeBounds bounds what it costs to place a member on each node, beside the plan so far. It reads
+// the engine's rows, and leaves out filters, nominated pods, Eligible and PDBs, which only add to
+// the cost.
+type nodeBounds struct {
+	*tenancy
+	demands []columnar.Demand
+	changed map[int][]int64 // by node and demand: what the plan's members take and its victims free
+	gone    map[int32]bool  // the pods of the plan's victims
+	top     int64           // plans with victims above it are of no interest
+
+	// What victims cost at least that free quota: for the rules that the plan breaks now, for rule 7,
+	// and for the easiest claim that is not met. The last two are found when first needed.
+	unmetCost           planCost
+	stayCost, claimCost *planCost
+
+	// Of the node in turn.
+	items   []boundItem
+	amounts []int64 // by item, then demand
+	missing []int64
+	offered offers
+}
+
+type boundItem struct {
+	cost    planCost
+	access  access
+	leaving bool
+}
+
+// newBounds returns the bounds for a member that the plan has requested. The others are the members
+// on their nodes so far.
+func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node) *nodeBounds {
+	c := t.cluster
+	b := &nodeBounds{tenancy: t, top: math.MaxInt64, changed: make(map[int][]int64), gone: make(map[int32]bool), unmetCost: t.costToFix(t.unmet(), accessIfClaims)}
+	if resources {
+		b.demands, _, _ = c.engine.demandsOf(m, nil, nil)
+	}
+	change := func(p *Pod, n *Node, sign int64) {
+		i := c.indexOf(n)
+		if b.changed[i] == nil {
+			b.changed[i] = make([]int64, len(b.demands))
+		}
+		for j, d := range b.demands {
+			b.changed[i][j] += sign * c.engine.amount(p, d.Dim)
+		}
+	}
+	for i, n := range nodes {
+		if n != nil {
+			change(others[i], n, -1)
+		}
+	}
+	for _, e := range t.evictions {
+		for k, id := range e.pods {
+			b.gone[id] = true
+			change(e.victim.Pods[k], e.victim.Nodes[k], +1)
+		}
+	}
+	return b
+}
+
+// costToFix bounds the cost of the victims that fix a breach, of up to that access.
+func (t *tenancy) costToFix(b breach, most access) planCost {
+	if !b.found() {
+		return noCost
+	}
+	var list offers
+	for _, e := range t.pool(b.queue) {
+		if b.excess > 0 && !e.taken && e.freed[b.resource] > 0 && t.accessBy(e) <= most {
+			list = append(list, offer{e.cost, e.freed[b.resource]})
+		}
+	}
+	if cost, possible := list.least(max(b.excess, 1)); possible {
+		return cost
+	}
+	return unreachable
+}
+
+// beat narrows the bounds to plans that may be as good as one of that cost.
+func (b *nodeBounds) beat(cost planCost) {
+	if cost.violations == 0 && (cost.own == 0 || b.after.Len() == 1) {
+		b.top = cost.top
+	}
+}
+
+// read gathers the potential victims on a node.
+func (b *nodeBounds) read(node int) {
+	c, table := b.cluster, b.cluster.engine.table
+	b.items, b.amounts = b.items[:0], b.amounts[:0]
+	from := 0
+	if len(c.unitOf) == 0 && b.top < math.MaxInt32 { // without groups a row is in the order of own priorities
+		from = table.FirstBelow(node, int32(max(b.top+1, math.MinInt32)))
+	}
+	i := from - 1
+	for ref, priority := range table.Ranks(node, from) {
+		i++
+		id, cost := ref, planCost{}
+		if ref < 0 {
+			u := c.engine.units[^ref]
+			if c.minimumOf(u) > 0 {
+				b.readElastic(u, node)
+				continue
+			}
+			x := &table.Unit(^ref).Cost
+			id, cost = u.members[0], planCost{top: x.Highest, sum: x.Sum, pods: x.Pods, start: x.Start}
+		}
+		access := b.accessTo(id)
+		if access == accessNone || access == accessOwn && priority >= b.priority {
+			continue
+		}
+		if ref >= 0 {
+			cost = podCost(priority, table.Start(node, i))
+		}
+		if b.add(id, access, cost) {
+			for _, d := range b.demands {
+				b.amounts = append(b.amounts, table.Request(node, i, d.Dim))
+			}
+		}
+	}
+}
+
+// readElastic gathers the pods of an elastic group one by one, which costs no more than its end.
+func (b *nodeBounds) readElastic(u *groupUnit, node int) {
+	c := b.cluster
+	for _, id := range u.members {
+		if access := b.accessTo(id); access != accessNone && c.slotOf(id).index == node {
+			if p := c.pods.at(id).pod; b.add(id, access, podCost(p.Priority, startOf(p.Start))) {
+				for _, d := range b.demands {
+					b.amounts = append(b.amounts, c.engine.amount(p, d.Dim))
+				}
+			}
+		}
+	}
+}
+
+func podCost(priority int32, start int64) planCost {
+	return planCost{top: int64(priority), sum: score.Weight(priority), pods: 1, start: start}
+}
+
+func (b *nodeBounds) add(id int32, access access, cost planCost) bool {
+	if cost.top > b.top || len(b.gone) > 0 && b.gone[id] {
+		return false
+	}
+	if access == accessOwn {
+		cost.own = 1
+	}
+	_, leaving := b.cluster.queueOf(id)
+	b.items = append(b.items, boundItem{cost, access, leaving})
+	return true
+}
+
+// of returns the bound for so many members on the node that was read last: the least for a plan
+// that only reclaims, one that evicts in its own queue, and one that has to earn a claim.
+func (b *nodeBounds) of(node, members int) planCost {
+	table, changed := b.cluster.engine.table, b.changed[node]
+	b.missing = b.missing[:0]
+	for j, d := range b.demands {
+		missing := saturated(int64(members)*d.Amount, -max(table.Free(node, d.Dim), -math.MaxInt64))
+		if changed != nil {
+			missing = saturated(missing, -changed[j])
+		}
+		b.missing = append(b.missing, missing)
+	}
+	var has [accessNone]bool
+	waits := false // for a terminating pod of its own queue, which rule 7 passes over
+	for i := range b.items {
+		x := &b.items[i]
+		has[x.access], waits = true, waits || x.access == accessOwn && x.leaving
+	}
+	least := b.upTo(accessReclaim)
+	if has[accessOwn] && !least.reachable() {
+		if least = b.upTo(accessOwn); least.reachable() && !waits {
+			least = least.atLeast(b.costToStay())
+		}
+	} else if has[accessOwn] && b.unmetCost.own > 0 { // its own victims then cost nothing extra
+		least = b.upTo(accessOwn)
+	}
+	if least = least.atLeast(b.unmetCost); has[accessIfClaims] {
+		if cost := b.upTo(accessIfClaims).atLeast(b.unmetCost); cost.compare(least) < 0 {
+			if cost = cost.atLeast(b.costToClaim()); cost.compare(least) < 0 {
+				least = cost
+			}
+		}
+	}
+	return least
+}
+
+// upTo bounds the cost of covering what is missing with the items of up to that access.
+func (b *nodeBounds) upTo(most access) planCost {
+	bound := noCost
+	for j, missing := range b.missing {
+		if missing <= 0 {
+			continue
+		}
+		b.offered = b.offered[:0]
+		for i := range b.items {
+			if amount := b.amounts[i*len(b.demands)+j]; amount > 0 && b.items[i].access <= most {
+				b.offered = append(b.offered, offer{b.items[i].cost, amount})
+			}
+		}
+		cost, possible := b.offered.least(missing)
+		if !possible {
+			return unreachable
+		}
+		bound = bound.atLeast(cost)
+	}
+	return bound
+}
+
+func (b *nodeBounds) costToStay() planCost {
+	if b.stayCost == nil {
+		cost := b.costToFix(b.goesOver(), accessOwn)
+		b.stayCost = &cost
+	}
+	return *b.stayCost
+}
+
+// costToClaim bounds each criterion over the branches whose claim is not met. The lowest claim that a
+// plan earns needs victims for which no other has to be earned.
+func (b *nodeBounds) costToClaim() planCost {
+	if b.claimCost != nil {
+		return *b.claimCost
+	}
+	least := unreachable
+	for q := b.home; q >= 0; q = b.after.Parent(q) {
+		if !slices.ContainsFunc(b.leaves, func(l leafView) bool { return l.access == accessIfClaims && l.branch == q }) {
+			continue
+		}
+		if cost := b.costToFix(b.claimOf(q), accessOwn); !least.reachable() {
+			least = cost
+		} else if cost.reachable() {
+			least = planCost{own: min(least.own, cost.own), top: min(least.top, cost.top), sum: min(least.sum, cost.sum), pods: min(least.pods, cost.pods), start: score.Never}
+		}
+	}
+	b.claimCost = &least
+	return least
+}

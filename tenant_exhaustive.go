@@ -1,0 +1,239 @@
+package preemption
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"example.com/preemption/internal/quota"
+)
+
+// exhaustiveSteps bounds the search through all plans for a gang in one domain. A step is a member
+// tried on a node, or an eviction tried.
+const exhaustiveSteps = 30_000_000
+
+var errOutOfSteps = errors.New("the search ran out of steps")
+
+// exhaustive goes through all plans: the most members first, for each set of members every set of
+// victims that could be the best, and for each of those the placements. If the steps run out it
+// returns the best plan so far, not exact.
+func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
+	q, t := g.q, g.t
+	defer g.clear()
+	room := &anyPlacement{q: q, steps: exhaustiveSteps}
+	if err := room.begin(); err != nil {
+		return nil, err
+	}
+	var best *tenantSearch
+	p := q.newPlan()
+	try := func(members []int) error {
+		g.clear()
+		for _, i := range members {
+			t.request(+1, q.gang.Members[i])
+		}
+		t.surveyLeaves()
+		room.members = members
+		s := t.newSearch(room, planCost.compare)
+		s.nearby, s.monotone = t.pool(quota.None), q.sorted.local
+		if best != nil {
+			s.found, s.bestCost = true, best.bestCost
+		}
+		s.extend()
+		if room.steps -= 1 + len(members) + smallClusterSteps - s.steps; s.err == nil && (s.cut || room.steps < 0) {
+			s.err = errOutOfSteps
+		}
+		if s.err != nil || !s.found || best != nil && s.bestCost == best.bestCost {
+			return s.err
+		}
+		s.adopt(s.best)
+		if s.fits() {
+			best = s
+			copy(p.nodes, room.nodes)
+		}
+		s.adopt(nil)
+		return s.err
+	}
+	var err error
+	for count := len(q.gang.Members); count >= q.gang.minCount() && best == nil && err == nil; count-- {
+		err = q.eachChoice(upTo(q.gang.Required), q.gang.Required, count, try)
+	}
+	if err != nil && !errors.Is(err, errOutOfSteps) {
+		return nil, err
+	}
+	g.clear()
+	if best == nil { // placing one by one has the reasons
+		explained, failure := g.oneByOne(upTo(len(p.nodes)), nil, false)
+		if failure == nil {
+			explained.exact = err == nil && !explained.starts() && !q.vetoed
+		}
+		return explained, failure
+	}
+	for i, n := range p.nodes {
+		if n == nil {
+			const reason = "no legal plan places it beside the others"
+			p.refused(i, reason, Status{Code: Unschedulable, Reasons: []string{reason}})
+		} else {
+			t.request(+1, q.gang.Members[i])
+		}
+	}
+	t.reset(best.best)
+	p.exact = err == nil
+	return g.finish(p), nil
+}
+
+// eachChoice calls try with each set of so many members that extends the chosen ones by members
+// from one on. Of members of one kind it takes the first.
+func (q *gangQuery) eachChoice(chosen []int, from, count int, try func(members []int) error) error {
+	if len(chosen) == count {
+		return try(chosen)
+	}
+	kinds := q.sorted.kinds
+	for i := from; i+count-len(chosen) <= len(kinds); i++ {
+		passedOver := false
+		for j := q.gang.Required; j < i && !passedOver; j++ {
+			_, taken := slices.BinarySearch(chosen, j)
+			passedOver = kinds[j] == kinds[i] && !taken
+		}
+		if !passedOver {
+			if err := q.eachChoice(append(chosen, i), i+1, count, try); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// anyPlacement is the trial in which members fit if they do on any nodes of the domain.
+type anyPlacement struct {
+	q       *gangQuery
+	members []int
+	nodes   []*Node // by member: the placement that was found last
+	steps   int     // left
+	// With local filters each kind has one dry run on each node, which hears of all victims and
+	// members. With others a dry run is begun for each test, without those gone.
+	tests map[*Node][]kindTest
+	gone  []*Victim
+}
+
+type kindTest struct {
+	kind int
+	fitTest
+}
+
+func (a *anyPlacement) begin() error {
+	q := a.q
+	a.nodes, a.tests = make([]*Node, len(q.gang.Members)), make(map[*Node][]kindTest)
+	if !q.sorted.local {
+		return nil
+	}
+	for _, members := range q.sorted.byKind() {
+		m := q.gang.Members[members[0]]
+		prepared, err := q.sorted.prepareBeside(m, q.cluster, nil)
+		if err != nil {
+			return err
+		}
+		for _, n := range q.domain.nodes {
+			run, err := prepared.Begin(n)
+			if err != nil {
+				return &StepError{Step: "begin", Node: n.Name, Err: err}
+			}
+			a.tests[n] = append(a.tests[n], kindTest{members[0], fitTest{node: n, run: run, nominated: q.holding(m, n)}})
+		}
+	}
+	return nil
+}
+
+// move adds a pod to the dry runs of its node, or removes it.
+func (a *anyPlacement) move(p *Pod, on *Node, step func(DryRun, *Pod, *Node) error) error {
+	tests := a.tests[on]
+	for i := range tests {
+		if err := step(tests[i].run, p, on); err != nil {
+			return tests[i].failed("move pod", p, err)
+		}
+	}
+	return nil
+}
+
+func (a *anyPlacement) moveVictim(v *Victim, step func(DryRun, *Pod, *Node) error) (err error) {
+	for i := 0; i < len(v.Pods) && err == nil; i++ {
+		err = a.move(v.Pods[i], v.Nodes[i], step)
+	}
+	return err
+}
+
+func (a *anyPlacement) remove(v *Victim) error {
+	a.gone = append(a.gone, v)
+	return a.moveVictim(v, DryRun.Remove)
+}
+
+func (a *anyPlacement) add(v *Victim) error {
+	a.gone = slices.DeleteFunc(a.gone, func(x *Victim) bool { return x == v })
+	return a.moveVictim(v, DryRun.Add)
+}
+
+func (a *anyPlacement) fits() (Status, error) {
+	clear(a.nodes)
+	if placed, err := a.place(a.members, 0); placed || err != nil {
+		return Status{}, err
+	}
+	return Status{Code: Unschedulable}, nil
+}
+
+// place looks for nodes for the members, for the first from one on.
+func (a *anyPlacement) place(members []int, from int) (bool, error) {
+	if len(members) == 0 {
+		return true, nil
+	}
+	i, kinds := members[0], a.q.sorted.kinds
+	alikeToTheEnd := !slices.ContainsFunc(members, func(j int) bool { return kinds[j] != kinds[i] })
+	for k, n := range a.q.domain.nodes[from:] {
+		if takes, err := a.takes(i, n); err != nil {
+			return false, err
+		} else if !takes {
+			continue
+		}
+
+		// Members of one kind may change places, so they take the nodes in order.
+		next, m := 0, a.q.gang.Members[i]
+		if len(members) > 1 && kinds[members[1]] == kinds[i] {
+			next = from + k
+		}
+		a.nodes[i] = n
+		if err := a.move(m, n, DryRun.Add); err != nil {
+			return false, err
+		}
+		placed, err := a.place(members[1:], next)
+		if err == nil {
+			err = a.move(m, n, DryRun.Remove)
+		}
+		if placed || err != nil {
+			return placed, err
+		}
+		if a.nodes[i] = nil; alikeToTheEnd {
+			break // filling the nodes in order places as many of one kind as any other way
+		}
+	}
+	return false, nil
+}
+
+// takes reports whether a member fits on a node beside those before it.
+func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
+	q := a.q
+	if a.steps--; a.steps < 0 {
+		return false, errOutOfSteps
+	}
+	if err := q.ctx.Err(); err != nil {
+		return false, context.Cause(q.ctx)
+	}
+	if q.sorted.local {
+		tests := a.tests[n]
+		return tests[slices.IndexFunc(tests, func(t kindTest) bool { return t.kind == q.sorted.kinds[member] })].passes()
+	}
+	a.steps -= 20 // which is about what beginning a dry run takes
+	a.nodes[member] = n
+	test, err := q.startRun(member, a.nodes, a.gone)
+	if a.nodes[member] = nil; err != nil {
+		return false, err
+	}
+	return test.passes()
+}
