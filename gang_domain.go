@@ -83,7 +83,8 @@ func (q *gangQuery) planInBestDomain(planner Planner, evict bool) (*gangPlan, er
 			return nil, err
 		}
 		if len(p.victims) == 0 && p.placed() == len(p.nodes) && !q.interrupted {
-			return p, nil // nothing is better
+			p.exact = !q.vetoed // nothing is better
+			return p, nil
 		}
 		if exact = exact && p.exact; q.rival == nil || p.better(q.rival) {
 			q.rival = p

@@ -242,7 +242,6 @@ func (g *tenantPlanner) finish(p *gangPlan) *gangPlan {
 	cost := t.priceOf(t.evictions)
 	p.victims, p.violations, p.cost = t.victimsOf(t.evictions), int(cost.violations), &cost
 	p.borrowings = t.borrowings(p.victims)
-	p.exact = p.exact || len(p.victims) == 0 && p.placed() == len(p.nodes)
 	return g.q.accepted(p)
 }
 
