@@ -15,8 +15,7 @@
 // compile it with [NewCluster], and ask an [Evaluator]. [Evaluator.Preempt] is
 // the decision; [Evaluator.Examine] is the same decision with every node looked
 // at, ready to be explained by [Examination.Explain]. [Evaluator.PreemptGroup]
-// decides for a gang of pods that are of use together only. With a [Queue] for each
-// tenant, all three also reclaim borrowed quota and keep limits.
+// decides for a gang of pods that are of use together only.
 //
 // The steps are functions of their own, for those who build something else
 // from them:
