@@ -89,6 +89,8 @@ type nodeBounds struct {
 	changed map[int][]int64 // by node and demand: what the plan's members take and its victims free
 	gone    map[int32]bool  // the pods of the plan's victims
 	top     int64           // plans with victims above it are of no interest
+	// onlyAsked is the asked resource and lent its demand, both none unless just one is asked.
+	onlyAsked, lent int
 
 	// What victims cost at least that free quota: for the rules that the plan breaks now, for rule 7,
 	// and for the easiest claim that is not met. The last two are found when first needed.
@@ -103,9 +105,10 @@ type nodeBounds struct {
 }
 
 type boundItem struct {
-	cost    planCost
-	access  access
-	leaving bool
+	cost     planCost
+	access   access
+	leaving  bool
+	borrower int // the queue whose excess limits how much of such items goes, none if nothing does
 }
 
 // newBounds returns the bounds for a member that the plan has requested. The others are the members
@@ -116,6 +119,7 @@ func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node
 	if resources {
 		b.demands, _, _ = c.engine.demandsOf(m, nil, nil)
 	}
+	b.findLent()
 	change := func(p *Pod, n *Node, sign int64) {
 		i := c.indexOf(n)
 		if b.changed[i] == nil {
@@ -137,6 +141,48 @@ func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node
 		}
 	}
 	return b
+}
+
+func (b *nodeBounds) findLent() {
+	b.onlyAsked, b.lent = none, none
+	for r := range b.requested {
+		if b.asked(r) && b.onlyAsked != none {
+			b.onlyAsked = none
+			return
+		} else if b.asked(r) {
+			b.onlyAsked = r
+		}
+	}
+	if b.onlyAsked != none {
+		name := b.after.Resources()[b.onlyAsked]
+		b.lent = slices.IndexFunc(b.demands, func(d columnar.Demand) bool { return b.cluster.engine.names[d.Dim] == name })
+	}
+}
+
+// borrowedEnough reports whether rule 6 lets the items cover what is missing of the only asked
+// resource: all of a queue's victims but one free less than it is over.
+func (b *nodeBounds) borrowedEnough() bool {
+	if b.lent == none {
+		return true
+	}
+	missing, width := b.missing[b.lent], len(b.demands)
+	for i := 0; i < len(b.items) && missing > 0; i++ {
+		q, total := b.items[i].borrower, b.amounts[i*width+b.lent]
+		if q != none {
+			if slices.ContainsFunc(b.items[:i], func(x boundItem) bool { return x.borrower == q }) {
+				continue
+			}
+			largest := total
+			for k := i + 1; k < len(b.items); k++ {
+				if amount := b.amounts[k*width+b.lent]; b.items[k].borrower == q {
+					total, largest = total+amount, max(largest, amount)
+				}
+			}
+			total = min(total, saturated(b.after.OverGuarantee(q, b.onlyAsked)-1, largest))
+		}
+		missing -= total
+	}
+	return missing <= 0
 }
 
 // costToFix bounds the cost of the victims that fix a breach, of up to that access.
@@ -191,7 +237,7 @@ func (b *nodeBounds) read(node int) {
 		if ref >= 0 {
 			cost = podCost(priority, table.Start(node, i))
 		}
-		if b.add(id, access, cost) {
+		if b.add(id, access, cost, ref >= 0) {
 			for _, d := range b.demands {
 				b.amounts = append(b.amounts, table.Request(node, i, d.Dim))
 			}
@@ -204,7 +250,7 @@ func (b *nodeBounds) readElastic(u *groupUnit, node int) {
 	c := b.cluster
 	for _, id := range u.members {
 		if access := b.accessTo(id); access != accessNone && c.slotOf(id).index == node {
-			if p := c.pods.at(id).pod; b.add(id, access, podCost(p.Priority, startOf(p.Start))) {
+			if p := c.pods.at(id).pod; b.add(id, access, podCost(p.Priority, startOf(p.Start)), false) {
 				for _, d := range b.demands {
 					b.amounts = append(b.amounts, c.engine.amount(p, d.Dim))
 				}
@@ -217,15 +263,18 @@ func podCost(priority int32, start int64) planCost {
 	return planCost{top: int64(priority), sum: score.Weight(priority), pods: 1, start: start}
 }
 
-func (b *nodeBounds) add(id int32, access access, cost planCost) bool {
+func (b *nodeBounds) add(id int32, access access, cost planCost, plain bool) bool {
 	if cost.top > b.top || len(b.gone) > 0 && b.gone[id] {
 		return false
 	}
 	if access == accessOwn {
 		cost.own = 1
 	}
-	_, leaving := b.cluster.queueOf(id)
-	b.items = append(b.items, boundItem{cost, access, leaving})
+	q, leaving := b.cluster.queueOf(id)
+	if !plain || leaving || access == accessOwn {
+		q = none
+	}
+	b.items = append(b.items, boundItem{cost, access, leaving, q})
 	return true
 }
 
@@ -240,6 +289,9 @@ func (b *nodeBounds) of(node, members int) planCost {
 			missing = saturated(missing, -changed[j])
 		}
 		b.missing = append(b.missing, missing)
+	}
+	if !b.borrowedEnough() {
+		return unreachable
 	}
 	var has [accessNone]bool
 	waits := false // for a terminating pod of its own queue, which rule 7 passes over

@@ -33,7 +33,7 @@ func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
 		}
 		t.surveyLeaves()
 		room.members = members
-		s := t.newSearch(room, planCost.compare)
+		s := t.newSearch(room, planCost.compare, smallClusterSteps)
 		s.nearby, s.monotone = t.pool(quota.None), q.sorted.local
 		if best != nil {
 			s.found, s.bestCost = true, best.bestCost

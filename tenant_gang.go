@@ -229,7 +229,7 @@ func (g *tenantPlanner) oneByOne(order []int, at []*Node, steered bool) (*gangPl
 	if err != nil || !status.Fits() {
 		return q.refusal(status), err
 	}
-	s := t.newSearch(timedTrial{runs, q.ctx}, nil)
+	s := t.newSearch(timedTrial{runs, q.ctx}, nil, firstPlanSteps)
 	if s.minimize(); s.err != nil {
 		return nil, s.err
 	}
@@ -256,8 +256,13 @@ type memberStep struct {
 	node      *Node // the best so far, with the evictions of the whole plan and their cost
 	evictions []*eviction
 	cost      planCost
+	searched  int  // nodes
 	cut       bool // a search ended early
 }
+
+// nodesToSearch is how many nodes are searched for a member as they come, and how many more in the
+// order of their bounds once there is a plan. It matters only where the bounds are loose.
+const nodesToSearch = 16
 
 func (m *memberStep) cheapest(nodes []int) (err error) {
 	q, t := m.q, m.t
@@ -265,26 +270,52 @@ func (m *memberStep) cheapest(nodes []int) (err error) {
 	if m.prepared, err = q.sorted.prepareBeside(pod, q.cluster, m.placed); err != nil {
 		return err
 	}
+	type bounded struct {
+		node int
+		cost planCost
+	}
+	var later []bounded
 	bounds, base := t.newBounds(pod, q.sorted.resources, q.gang.Members, m.placed), t.priceOf(t.evictions)
-	for _, node := range nodes {
-		if !bounds.unmetCost.reachable() || m.node != nil && m.cost.compare(base) <= 0 {
+	mayWin := func(cost planCost) bool { return m.node == nil || cost.compare(m.cost) < 0 }
+	for i := 0; i < len(nodes) && bounds.unmetCost.reachable() && mayWin(base); i++ {
+		bounds.read(nodes[i])
+		bound := bounds.of(nodes[i], 1)
+		switch {
+		case !bound.reachable() || !mayWin(base.plus(bound)):
+		case m.searched >= nodesToSearch:
+			later = append(later, bounded{nodes[i], base.plus(bound)})
+		default:
+			if err := m.try(nodes[i]); err != nil {
+				return err
+			}
+			if m.node != nil {
+				bounds.beat(m.cost)
+			}
+		}
+	}
+	slices.SortStableFunc(later, func(a, b bounded) int { return a.cost.compare(b.cost) })
+	for ; len(later) > 0 && mayWin(later[0].cost) && err == nil; later = later[1:] {
+		if m.node != nil && m.searched >= 2*nodesToSearch {
+			m.cut = true
 			break
 		}
-		bounds.read(node)
-		if bound := bounds.of(node, 1); !bound.reachable() || m.node != nil && base.plus(bound).compare(m.cost) >= 0 {
-			continue
-		}
-		s, err := m.search(node)
-		if err != nil {
-			return err
-		}
-		if s == nil || !s.found || m.node != nil && s.bestCost.compare(m.cost) >= 0 {
-			continue
-		}
-		if n := q.cluster.nodes[node]; !m.steered || len(s.best) == 0 || q.Accept(pod, n, t.victimsOf(s.best)).Fits() {
-			m.node, m.evictions, m.cost = n, s.best, s.bestCost
-			bounds.beat(m.cost)
-		}
+		err = m.try(later[0].node)
+	}
+	return err
+}
+
+// try takes a node for the best so far if it is.
+func (m *memberStep) try(node int) error {
+	s, err := m.search(node)
+	if s == nil || err != nil {
+		return err
+	}
+	if m.searched++; !s.found || m.node != nil && s.bestCost.compare(m.cost) >= 0 {
+		return nil
+	}
+	n := m.q.cluster.nodes[node]
+	if !m.steered || len(s.best) == 0 || m.q.Accept(m.q.gang.Members[m.member], n, m.t.victimsOf(s.best)).Fits() {
+		m.node, m.evictions, m.cost = n, s.best, s.bestCost
 	}
 	return nil
 }
@@ -312,10 +343,12 @@ func (m *memberStep) search(node int) (*tenantSearch, error) {
 		}
 	}
 	var compare func(a, b planCost) int
-	if m.best {
+	steps := firstPlanSteps
+	if m.best { // a gang's plan is not exact anyway, so its members share the steps
+		steps = max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)
 		compare = planCost.compare
 	}
-	s := m.t.searchNode(test, node, m.prepared, compare)
+	s := m.t.searchNode(test, node, m.prepared, compare, steps)
 	m.cut = m.cut || s.cut
 	return s, s.err
 }

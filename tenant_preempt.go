@@ -41,10 +41,11 @@ func (a *podArbiter) overLimit() Status { return a.limit }
 func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selection, error) {
 	t := a.workers.Get().(*tenancy)
 	var compare func(a, b planCost) int
+	steps := firstPlanSteps
 	if t.Victims == VictimsBest {
-		compare = t.comparePlans()
+		compare, steps = t.comparePlans(), bestPlanSteps
 	}
-	s := t.searchNode(test, node, prepared, compare)
+	s := t.searchNode(test, node, prepared, compare, steps)
 	selection := Selection{Exact: !s.cut && !t.narrowed}
 	if s.found {
 		selection.Victims, selection.Violations = t.victimsOf(s.best), int(s.bestCost.violations)

@@ -51,15 +51,11 @@ const (
 	smallClusterSteps = 20_000_000
 )
 
-func (t *tenancy) newSearch(room trial, compare func(a, b planCost) int) *tenantSearch {
-	s := &tenantSearch{tenancy: t, room: room, compare: compare, steps: firstPlanSteps}
-	switch {
-	case t.small:
-		s.steps = smallClusterSteps
-	case compare != nil:
-		s.steps = bestPlanSteps
+func (t *tenancy) newSearch(room trial, compare func(a, b planCost) int, steps int) *tenantSearch {
+	if t.small {
+		steps = smallClusterSteps
 	}
-	return s
+	return &tenantSearch{tenancy: t, room: room, compare: compare, steps: steps}
 }
 
 // small reports whether the cluster runs at most smallCluster pods.
@@ -75,8 +71,8 @@ func (c *Cluster) small() bool {
 
 // searchNode looks for a plan in which a member fits on a node, beside the evictions so far. The
 // test has every bound pod in place; it is left with those evictions removed.
-func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare func(a, b planCost) int) *tenantSearch {
-	s := t.newSearch(test, compare)
+func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare func(a, b planCost) int, steps int) *tenantSearch {
+	s := t.newSearch(test, compare, steps)
 	s.nearby, s.settled = t.on(node), slices.Clone(t.evictions)
 	for _, e := range t.evictions {
 		if slices.Contains(e.victim.Nodes, test.node) && !slices.Contains(s.nearby, e) {
@@ -425,7 +421,7 @@ func (s *tenantSearch) shrink(g *elasticGroup) bool {
 	for i, e := range g.singles {
 		excluded[i], e.excluded = e.excluded, false
 	}
-	sub := s.newSearch(s.room, nil)
+	sub := s.newSearch(s.room, nil, firstPlanSteps)
 	sub.nearby, sub.lacks, sub.only = s.nearby, s.lacks, g
 	if len(s.lacks) == 0 {
 		sub.nearby = g.singles
