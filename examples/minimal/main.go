@@ -1,0 +1,33 @@
+// Minimal is the README's example: two nodes, two running pods and one that fits on neither.
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+
+	"example.com/preemption"
+)
+
+func main() {
+	cpu := func(milli int64) preemption.Resources { return preemption.Resources{preemption.CPU: milli} }
+	size := preemption.Resources{preemption.CPU: 4000, preemption.PodCount: 110}
+	cluster, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes: []*preemption.Node{{Name: "a", Allocatable: size}, {Name: "b", Allocatable: size}},
+		Pods: []*preemption.Pod{
+			{Namespace: "shop", Name: "batch", NodeName: "a", Priority: 100, Requests: cpu(2000)},
+			{Namespace: "shop", Name: "cache", NodeName: "b", Priority: 500, Requests: cpu(2500)},
+		},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	web := &preemption.Pod{Namespace: "shop", Name: "web", Priority: 1000, Requests: cpu(3000)}
+
+	var evaluator preemption.Evaluator // the zero value is kube-scheduler's policy, over every node
+	result, err := evaluator.Preempt(context.Background(), cluster, web)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(result.Outcome, "on", result.Node.Name, "by deleting", result.Delete)
+}

@@ -1,0 +1,77 @@
+// Package docs checks the Markdown pages against the repository.
+package docs
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var repository = os.DirFS("../../..")
+
+// texts reads the files with an extension, by path.
+func texts(t *testing.T, extension string) map[string]string {
+	t.Helper()
+	found := map[string]string{}
+	err := fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() || path.Ext(name) != extension || strings.HasSuffix(name, ".upstream.md") {
+			return err
+		}
+		text, err := fs.ReadFile(repository, name)
+		found[name] = string(text)
+		return err
+	})
+	if err != nil || len(found) == 0 {
+		t.Fatalf("no %s files: %v", extension, err)
+	}
+	return found
+}
+
+func squeeze(code string) string { return strings.Join(strings.Fields(code), " ") }
+
+// A Go snippet is an excerpt of a file that is compiled. A line "// ..." separates excerpts.
+func TestSnippetsAreCompiled(t *testing.T) {
+	var sources []string
+	for _, code := range texts(t, ".go") {
+		sources = append(sources, squeeze(code))
+	}
+	for page, text := range texts(t, ".md") {
+		for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(text, -1) {
+			for excerpt := range strings.SplitSeq(block[1], "// ...\n") {
+				want := squeeze(excerpt)
+				if !slices.ContainsFunc(sources, func(code string) bool { return strings.Contains(code, want) }) {
+					t.Errorf("%s: no Go file has this snippet:\n%s", page, excerpt)
+				}
+			}
+		}
+	}
+}
+
+func TestLinksResolve(t *testing.T) {
+	pages := texts(t, ".md")
+	for page, text := range pages {
+		for _, link := range regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)]+))?\)`).FindAllStringSubmatch(text, -1) {
+			target := page
+			if link[1] != "" {
+				target = path.Join(path.Dir(page), link[1])
+			}
+			if _, err := fs.Stat(repository, target); err != nil {
+				t.Errorf("%s: %v", page, err)
+			} else if link[2] != "" && !slices.Contains(anchors(pages[target]), link[2]) {
+				t.Errorf("%s: %s has no heading #%s", page, target, link[2])
+			}
+		}
+	}
+}
+
+func anchors(page string) (list []string) {
+	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(page, -1) {
+		words := regexp.MustCompile(`[^\w -]`).ReplaceAllString(strings.ToLower(heading[1]), "")
+		list = append(list, strings.ReplaceAll(words, " ", "-"))
+	}
+	return list
+}
