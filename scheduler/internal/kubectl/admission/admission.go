@@ -4,6 +4,7 @@
 package admission
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,13 +40,28 @@ func Admit(p *v1.Pod, c *dump.Contents, release preemption.Release) (*v1.Pod, []
 	}
 	a := &admission{pod: p.DeepCopy(), contents: c, release: release}
 	for _, step := range []func() error{
-		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.limitDefaults, a.podResources, a.labelKeys, a.limits, a.validate,
+		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.resourceDefaults, a.labelKeys, a.limits,
+		a.validateRequests, a.validateSpec,
 	} {
 		if err := step(); err != nil {
 			return nil, nil, &Refusal{p.Namespace + "/" + p.Name, err}
 		}
 	}
 	return a.pod, a.notes, nil
+}
+
+// Replacement admits the copy of a stored pod. Its PriorityClass and its namespace's
+// LimitRanges may have changed since the pod was created.
+func Replacement(p *v1.Pod, c *dump.Contents) (*v1.Pod, error) {
+	a := &admission{pod: p.DeepCopy(), contents: c}
+	if name := p.Spec.PriorityClassName; name != "" && len(c.Cluster.PriorityClasses) > 0 && !strings.HasPrefix(name, "system-") {
+		class := dump.Find(c.Cluster.PriorityClasses, "", name)
+		if class == nil {
+			return nil, field.NotFound(field.NewPath("spec", "priorityClassName"), name)
+		}
+		a.pod.Spec.Priority, a.pod.Spec.PreemptionPolicy = &class.Value, cmp.Or(class.PreemptionPolicy, p.Spec.PreemptionPolicy)
+	}
+	return a.pod, cmp.Or(a.limitDefaults(), a.limits())
 }
 
 type admission struct {

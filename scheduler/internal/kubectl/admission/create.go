@@ -2,15 +2,13 @@ package admission
 
 import (
 	"cmp"
-	"maps"
+	"errors"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	podutil "k8s.io/kubernetes/pkg/api/pod"
 	"k8s.io/kubernetes/pkg/apis/core"
 	defaults "k8s.io/kubernetes/pkg/apis/core/v1"
@@ -18,6 +16,14 @@ import (
 
 	"example.com/preemption"
 )
+
+// resourceDefaults applies LimitRanges and pod-level defaults, in the release's order.
+func (a *admission) resourceDefaults() error {
+	if a.release.Before(preemption.Release137) {
+		return errors.Join(a.podResources(), a.limitDefaults())
+	}
+	return errors.Join(a.limitDefaults(), a.podResources())
+}
 
 // podResources defaults pod-level requests, which releases before 1.34 drop.
 func (a *admission) podResources() error {
@@ -27,6 +33,9 @@ func (a *admission) podResources() error {
 	if a.release.Before(preemption.Release134) {
 		a.pod.Spec.Resources = nil
 		a.note("pod-level resources are ignored, as Kubernetes %v does by default", a.release)
+		return nil
+	}
+	if len(a.pod.Spec.Resources.Limits) == 0 && a.release.Before(preemption.Release137) {
 		return nil
 	}
 	var internal core.Pod
@@ -62,23 +71,6 @@ func (a *admission) labelKeys() error {
 		}
 	}
 	return nil
-}
-
-// validate refuses the mistakes in resources that would otherwise change an answer silently.
-func (a *admission) validate() error {
-	return a.eachContainer(func(c *v1.Container, at *field.Path) error {
-		for _, name := range slices.Sorted(maps.Keys(c.Resources.Requests)) {
-			path, request := at.Child("resources", "requests").Key(string(name)), c.Resources.Requests[name]
-			standard := name == v1.ResourceCPU || name == v1.ResourceMemory || name == v1.ResourceEphemeralStorage
-			if !standard && !strings.HasPrefix(string(name), v1.ResourceHugePagesPrefix) && !strings.Contains(string(name), "/") {
-				return field.Invalid(path, string(name), "want cpu, memory, ephemeral-storage, hugepages-SIZE or a name such as example.com/gpu")
-			}
-			if limit, limited := c.Resources.Limits[name]; limited && request.Cmp(limit) > 0 {
-				return invalid(path, request, "must not exceed the limit of %s", &limit)
-			}
-		}
-		return nil
-	})
 }
 
 // needs lists the resources that decide what admission makes of the pod.

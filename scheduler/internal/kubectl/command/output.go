@@ -76,6 +76,14 @@ func (o *output) print(answer runtime.Object, names []podName, warnings []string
 	return o.object(answer)
 }
 
+// withBlocked adds a blocked drain to the warnings, for formats that do not show it.
+func withBlocked(warnings []string, c explanation.Consequences) []string {
+	if len(c.BlockedEvictions) == 0 {
+		return warnings
+	}
+	return append(slices.Clip(warnings), fmt.Sprintf("PDBs block the drain: %d of its evictions are refused", len(c.BlockedEvictions)))
+}
+
 // podName is a pod to name.
 type podName struct{ namespace, name string }
 

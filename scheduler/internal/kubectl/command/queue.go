@@ -40,7 +40,7 @@ func (o *explainOptions) printList(s *situation.Situation, reports []*explain.Re
 			names = append(names, podName{v.Namespace, v.Name})
 		}
 	}
-	err := out.print(list, names, list.Warnings, func() error {
+	err := out.print(list, names, withBlocked(list.Warnings, list.Consequences), func() error {
 		for i := 0; o.steps && i < len(reports); i++ {
 			if err := o.text(s).Report(reports[i]); err != nil {
 				return err
@@ -62,7 +62,8 @@ func (o *explainOptions) listAnswer(list *explanation.List) error {
 		foreign := o.allPending && len(list.Items) > 0 && strings.HasPrefix(x.Reason, situation.OtherScheduler)
 		return !foreign && x.Reason != situation.BeingDeleted
 	}
-	if !explain.AllCreated(list.Consequences) || slices.ContainsFunc(list.Items, unplaced) || slices.ContainsFunc(list.LeftOut, waits) {
+	if !explain.AllCreated(list.Consequences) || o.allPending && len(list.BlockedEvictions) > 0 ||
+		slices.ContainsFunc(list.Items, unplaced) || slices.ContainsFunc(list.LeftOut, waits) {
 		return errNo
 	}
 	return nil

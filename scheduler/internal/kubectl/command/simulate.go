@@ -95,7 +95,7 @@ func (o *simulateOptions) run(ctx context.Context) error {
 	}
 	printer := o.text(s)
 	printer.Steps = o.steps
-	switch err := out.print(x.Simulation, victims, x.Warnings, func() error { return printer.Simulation(ctx, x) }); {
+	switch err := out.print(x.Simulation, victims, withBlocked(x.Warnings, x.Consequences), func() error { return printer.Simulation(ctx, x) }); {
 	case err != nil:
 		return err
 	case x.NoneTried:

@@ -83,15 +83,18 @@ func (c *Contents) customWorkload(p piece) (*Workload, error) {
 		}
 		kind = likeDeployment
 	}
-	if lookUp(p.json, "spec.workloadRef") != nil {
-		return nil, nil // a Rollout that borrows the template of a Deployment
-	}
 	meta := &metav1.PartialObjectMetadata{}
 	if err := (&Contents{Namespace: c.Namespace}).decodeNamed(p.json, meta, namespaced); err != nil {
 		return nil, err
 	}
 	w := WorkloadOf(p.version, p.kind, meta)
 	w.NameLabel = kind.nameLabel
+	if name := lookUp(p.json, "spec.workloadRef.name"); name != nil {
+		w.templateFrom = strings.Trim(string(name), `"`)
+		replicas, err := likeDeployment.paths[0].replicas(c, p.json)
+		w.Templates = []Template{{Pod: &v1.PodTemplateSpec{}, Replicas: replicas}}
+		return w, err
+	}
 	for _, path := range kind.paths {
 		for role, data := range path.roles(p.json) {
 			t, err := path.read(c, data)
@@ -132,8 +135,8 @@ func (t templatePath) roles(object json.RawMessage) iter.Seq2[string, json.RawMe
 	}
 }
 
-func (t templatePath) read(c *Contents, role json.RawMessage) (Template, error) {
-	out := Template{Pod: &v1.PodTemplateSpec{}, Replicas: 1}
+func (t templatePath) read(c *Contents, role json.RawMessage) (out Template, err error) {
+	out.Pod = &v1.PodTemplateSpec{}
 	i := slices.IndexFunc(t.template, func(path string) bool { return lookUp(role, path) != nil })
 	if i < 0 {
 		return out, fmt.Errorf("no pod template at %s", strings.Join(t.template, " or "))
@@ -141,19 +144,49 @@ func (t templatePath) read(c *Contents, role json.RawMessage) (Template, error) 
 	if err := c.decode(lookUp(role, t.template[i]), out.Pod); err != nil {
 		return out, fmt.Errorf("%s: %w", t.template[i], err)
 	}
-	var err error
+	out.Replicas, err = t.replicas(c, role)
+	return out, err
+}
+
+func (t templatePath) replicas(c *Contents, role json.RawMessage) (replicas int, err error) {
 	number := func(path string, absent int) int {
 		data, n := lookUp(role, path), int32(absent)
 		if data != nil && (json.Unmarshal(data, &n) != nil || n < 0) {
 			err = fmt.Errorf("%s: %.40s is not a number of replicas from 0 to %d", path, data, MaxReplicas)
 		}
+		if other := misspelling(role, path); data == nil && other != "" && c.validation == rejectUnknown {
+			err = fmt.Errorf("unknown field %q: write %s, or pass --validate=false", other, path)
+		}
 		return int(n)
 	}
+	replicas = 1
 	for _, n := range t.counts {
 		stated := number(n.path, number(n.atLeast, 1))
-		out.Replicas *= min(max(stated, number(n.atLeast, 0)), number(n.atMost, math.MaxInt32)) - n.less
+		replicas *= min(max(stated, number(n.atLeast, 0)), number(n.atMost, math.MaxInt32)) - n.less
 	}
-	return out, err
+	return replicas, err
+}
+
+// misspelling returns a field beside the path whose name differs from it in case, in the
+// order of its letters or by a final s. The schemas of custom resources are not at hand.
+func misspelling(data json.RawMessage, path string) string {
+	letters := func(name string) string {
+		return string(slices.Sorted(slices.Values([]byte(strings.ToLower(strings.TrimSuffix(name, "s"))))))
+	}
+	dot := strings.LastIndexByte(path, '.')
+	if dot >= 0 {
+		data = lookUp(data, path[:dot])
+	}
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(data, &fields) != nil {
+		return ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		if name != path[dot+1:] && letters(name) == letters(path[dot+1:]) {
+			return path[:dot+1] + name
+		}
+	}
+	return ""
 }
 
 // lookUp returns the value at a path, or nil.

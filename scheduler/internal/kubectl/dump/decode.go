@@ -24,6 +24,9 @@ func (c *Contents) decode(data []byte, x metav1.Object) error {
 	if len(data) > maxObjectBytes {
 		return fmt.Errorf("is %w: the limit for one object is %d MiB, as in the API server", errTooLarge, maxObjectBytes>>20)
 	}
+	if err := checkExponents(data, x); err != nil {
+		return err
+	}
 	options := []json.StrictOption{json.DisallowDuplicateFields}
 	if c.validation == rejectUnknown {
 		options = append(options, json.DisallowUnknownFields)

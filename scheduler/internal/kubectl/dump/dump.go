@@ -7,6 +7,7 @@
 package dump
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -23,6 +24,7 @@ import (
 
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler"
+	"example.com/preemption/scheduler/internal/kubectl/terminal"
 )
 
 // Contents are the objects read that an answer depends on.
@@ -69,14 +71,17 @@ func (c *Contents) Files(names []string, recursive bool, stdin io.Reader) error 
 		}
 	}
 	c.seen = nil
-	return nil
+	return l.scanner.pages.check()
 }
 
 // Read reads from one reader, called source in errors.
-func (c *Contents) Read(r io.Reader, source string) error { return c.loader().read(r, source, false) }
+func (c *Contents) Read(r io.Reader, source string) error {
+	l := c.loader()
+	return cmp.Or(l.read(r, source, false), l.scanner.pages.check())
+}
 
 func (c *Contents) loader() *loader {
-	return &loader{scanner: scanner{kept: fieldsKept, emit: c.add}, contents: c}
+	return &loader{scanner: scanner{kept: fieldsKept, pages: pages{}, emit: c.add}, contents: c}
 }
 
 // OtherKinds lists the kinds of the objects that no answer depends on.
@@ -103,6 +108,9 @@ func (c *Contents) add(p piece) error {
 	if gvk.Group == metav1.GroupName && gvk.Kind == "Table" {
 		return fmt.Errorf("%v: this is a table, not the objects: run kubectl get with -o json or -o yaml", p.at)
 	}
+	if p.version == "v1" && p.kind == "Status" {
+		return c.status(p)
+	}
 	k := byVersion(gvk)
 	if k == nil {
 		if c.other == nil {
@@ -127,7 +135,7 @@ func class(x *schedulingv1.PriorityClass, _ piece) error {
 
 func fullName(namespace, name string) string {
 	if namespace != "" {
-		return namespace + "/" + name
+		name = namespace + "/" + name
 	}
-	return name
+	return terminal.Line(name)
 }

@@ -29,6 +29,10 @@ func yamlList(name string) string {
 		"\nkind: List\nmetadata:\n  resourceVersion: \"\"\n"
 }
 
+func page(pod, token string) string {
+	return `{"apiVersion":"v1","kind":"PodList","metadata":{"resourceVersion":"7","continue":"` + token + `"},"items":[` + jsonPod(pod, `,"labels":{"commit":"1e99999"}`) + "]}"
+}
+
 func utf16(text string, order unicode.Endianness, mark unicode.BOMPolicy) string {
 	encoded, _ := unicode.UTF16(order, mark).NewEncoder().String(text) // valid UTF-8 always encodes
 	return encoded
@@ -97,6 +101,13 @@ func TestRefusedDumps(t *testing.T) {
 		{utf16(jsonPod("a", ""), unicode.LittleEndian, unicode.UseBOM) + jsonPod("b", ""), "no Kubernetes object"},
 		{"a: &a " + strings.Repeat("x", 1e5) + "\nb: [" + strings.Repeat("*a,", 1e3) + "]", "16 MiB"},
 		{jsonPod(strings.Repeat("x", maxObjectBytes), ""), "3 MiB"},
+		{strings.Repeat("---\napiVersion: x.io/v1\nkind: X\na: &a "+strings.Repeat("x", 1e5)+"\nb: ["+strings.Repeat("*a,", 100)+"]\n", 8), "64 MiB"},
+		{page("a", "next"), "only a page"},
+		{yamlList("a") + "  continue: next\n", "only a page"},
+		{jsonPod("a", "") + `{"apiVersion":"v1","kind":"Status","status":"Failure","message":"timeout"}`, "incomplete"},
+		{`{"apiVersion":"v1","kind":"Node","metadata":{"name":"a"},"status":{"allocatable":{"cpu":"1e999999999"}}}`, "exponent"},
+		{`{"apiVersion":"v1","kind":"ResourceQuota","metadata":{"name":"a"},"spec":{"hard":{"cpu":1E-999999999}}}`, "exponent"},
+		{jsonPod(`a\nb`, `,"uid":1`), `a\u000ab`},
 		{strings.Repeat(zipped(strings.Repeat(" ", 1<<20)), 40), "250 times"},
 	} {
 		if err := new(Contents).Read(strings.NewReader(tc[0]), "input"); err == nil || !strings.Contains(err.Error(), tc[1]) {
@@ -116,6 +127,14 @@ func TestFailedListInDump(t *testing.T) {
 	const line = `Error from server (Forbidden): poddisruptionbudgets.policy is forbidden: User "a" cannot list resource "poddisruptionbudgets" in API group "policy"`
 	if err := c.Read(strings.NewReader(yamlList("a")+line), "input"); err != nil || c.Require("poddisruptionbudgets") == nil || c.Require("pods") != nil {
 		t.Errorf("error %v, warnings %q", err, c.Warnings())
+	}
+}
+
+func TestAnswersOfTheAPIServer(t *testing.T) {
+	var c Contents
+	const denied = `{"apiVersion":"v1","kind":"Status","status":"Failure","reason":"Forbidden","details":{"group":"policy","kind":"poddisruptionbudgets"}}`
+	if err := c.Read(strings.NewReader(page("a", "next")+page("b", "")+denied), "input"); err != nil || podNames(&c) != "a b" || !c.Unread("poddisruptionbudgets") {
+		t.Errorf("pods %q, error %v, warnings %q", podNames(&c), err, c.Warnings())
 	}
 }
 

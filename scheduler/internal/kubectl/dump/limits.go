@@ -14,6 +14,7 @@ const (
 	maxPerKind     = 500_000
 	maxObjectBytes = 3 << 20  // of a decoded object, as compact JSON
 	maxTextBytes   = 16 << 20 // of any object as written, aliases expanded
+	maxAliasBytes  = 64 << 20 // that aliases add to one source
 	maxHeldBytes   = 1 << 30  // of items that wait for the kind of their list
 	maxInputBytes  = 8 << 30  // of one source, decompressed
 	maxCompression = 250      // ratio, beyond the first freeBytes

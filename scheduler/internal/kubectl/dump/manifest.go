@@ -48,7 +48,8 @@ func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
 		last = p.kind
 		return m.add(p)
 	}}
-	switch err := l.load(name); {
+	err := l.load(name)
+	switch m.resolveTemplates(); {
 	case err != nil:
 		return nil, err
 	case last == "":
@@ -58,6 +59,24 @@ func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
 	}
 	m.Claims, m.others.Plugins.PersistentVolumeClaims = m.others.Plugins.PersistentVolumeClaims, nil
 	return m, nil
+}
+
+// resolveTemplates gives Rollouts the templates of the Deployments that they refer to.
+func (m *Manifest) resolveTemplates() {
+	all := slices.Clone(m.Workloads)
+	m.Workloads = slices.DeleteFunc(m.Workloads, func(w *Workload) bool {
+		if w.templateFrom == "" {
+			return false
+		}
+		for _, d := range all {
+			if d.Kind == "Deployment" && d.Namespace == w.Namespace && d.Name == w.templateFrom {
+				w.Templates[0].Pod = d.Templates[0].Pod
+				return false
+			}
+		}
+		m.unsupported.add(w.String() + ", whose workloadRef is not in the manifest")
+		return true
+	})
 }
 
 func (m *Manifest) add(p piece) error {
@@ -74,12 +93,14 @@ func (m *Manifest) add(p piece) error {
 		return nil
 	}
 	gvk := schema.FromAPIVersionAndKind(p.version, p.kind)
-	switch hasPods := bytes.Contains(p.json, []byte(`"containers":[`)); {
-	case hasPods && scheme.Scheme.IsGroupRegistered(gvk.Group) && p.kind != "ControllerRevision":
+	hasPods := bytes.Contains(p.json, []byte(`"containers":[`)) && p.kind != "ControllerRevision"
+	unknown := !scheme.Scheme.Recognizes(gvk) && byVersion(gvk) == nil && !strings.HasSuffix(gvk.Group, ".k8s.io")
+	switch builtin := scheme.Scheme.IsGroupRegistered(gvk.Group); {
+	case builtin && (hasPods || unknown && m.others.validation == rejectUnknown):
 		return fmt.Errorf("%v: no kind %q in version %q: check apiVersion and kind", p.at, p.kind, p.version)
 	case p.kind == "HorizontalPodAutoscaler":
 		m.autoscalers.add(p.at.String())
-	case !scheme.Scheme.Recognizes(gvk) && byVersion(gvk) == nil && !strings.HasSuffix(gvk.Group, ".k8s.io"):
+	case unknown:
 		m.unsupported.add(p.kind)
 	}
 	return m.others.add(p)

@@ -16,6 +16,7 @@ import (
 type scanner struct {
 	source string
 	kept   *keep // nil keeps all fields
+	pages  pages // nil does not follow them
 	emit   func(piece) error
 	// skip is told each line that is passed over, except comments and container logs.
 	skip func(at place, line string)
@@ -26,6 +27,8 @@ type scanner struct {
 
 	in   *bufio.Reader
 	line int
+	// expanded counts the bytes that YAML aliases have added.
+	expanded int
 	// versioned reports that the source mentions an apiVersion near its start.
 	versioned bool
 }
@@ -74,7 +77,7 @@ func (s *scanner) scan(r io.Reader) (err error) {
 }
 
 func (s *scanner) stream(in *bufio.Reader, at place, emit func(piece) error) *stream {
-	return &stream{in: in, line: at.line, source: s.source, kept: s.kept, emit: emit}
+	return &stream{in: in, line: at.line, source: s.source, kept: s.kept, pages: s.pages, emit: emit}
 }
 
 // seekData advances to the next value or document and reports whether there is one.

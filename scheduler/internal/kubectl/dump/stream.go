@@ -52,6 +52,7 @@ type stream struct {
 
 	source string
 	kept   *keep
+	pages  pages
 	out    []byte // the object being copied
 	emit   func(piece) error
 }
@@ -209,6 +210,7 @@ func (s *stream) object(version, kind string, depth int) error {
 	case !list && !isList(version, kind):
 		err = s.emit(piece{s.out[start:], version, kind, at})
 	default:
+		s.pages.see(s.out[start:], kind, at)
 		err = waiting.release(version, kind, s.emit)
 	}
 	s.out, s.size = s.out[:start], 0

@@ -11,6 +11,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	appsdefaults "k8s.io/kubernetes/pkg/apis/apps/v1"
 	batchdefaults "k8s.io/kubernetes/pkg/apis/batch/v1"
@@ -31,6 +32,8 @@ type Workload struct {
 	NameLabel string
 
 	json []byte
+	// templateFrom names the Deployment whose template a Rollout uses.
+	templateFrom string
 }
 
 // A Template describes the identical pods of a workload.
@@ -41,6 +44,26 @@ type Template struct {
 }
 
 func (w *Workload) String() string { return w.Kind + " " + fullName(w.Namespace, w.Name) }
+
+// Selector returns the pod selector of a workload of the apps group, or nil.
+func (w *Workload) Selector() *metav1.LabelSelector {
+	switch x := w.Object.(type) {
+	case *appsv1.Deployment:
+		return x.Spec.Selector
+	case *appsv1.ReplicaSet:
+		return x.Spec.Selector
+	case *appsv1.StatefulSet:
+		return x.Spec.Selector
+	case *appsv1.DaemonSet:
+		return x.Spec.Selector
+	}
+	return nil
+}
+
+func (w *Workload) selects(pod *v1.PodTemplateSpec) bool {
+	selector, err := metav1.LabelSelectorAsSelector(w.Selector())
+	return w.Selector() == nil || err == nil && selector.Matches(labels.Set(pod.Labels))
+}
 
 var builtinWorkloads = map[string]func() metav1.Object{
 	"v1 Pod":                   func() metav1.Object { return &v1.Pod{} },
@@ -73,6 +96,8 @@ func (c *Contents) workload(p piece) (w *Workload, err error) {
 			return nil, fmt.Errorf("%s: without a template", w.Name)
 		case t.Replicas < 0 || t.Replicas > MaxReplicas:
 			return nil, fmt.Errorf("%s: %d replicas: want 0 to the limit of %d", w.Name, t.Replicas, MaxReplicas)
+		case c.validation == rejectUnknown && !w.selects(t.Pod):
+			return nil, fmt.Errorf("%s: spec.selector does not match the labels of spec.template: correct one of them", w.Name)
 		case t.Pod.Spec.NodeName != "":
 			return nil, fmt.Errorf("%s/%s: spec.nodeName is set: the pod is not for a scheduler to place", w.Namespace, w.Name)
 		}

@@ -37,6 +37,11 @@ func (s *scanner) toJSON(text []byte) (data []byte, anchors bool, err error) {
 		}
 		return nil, false, shortened(err)
 	}
+	if anchors {
+		if s.expanded += len(data) - len(text); s.expanded > maxAliasBytes {
+			return nil, false, fmt.Errorf("%w: the limit for what the YAML aliases of one input add is %d MiB; write it without aliases", errTooLarge, maxAliasBytes>>20)
+		}
+	}
 	return data, anchors, nil
 }
 

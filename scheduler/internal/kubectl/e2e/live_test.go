@@ -73,6 +73,7 @@ func (c *cluster) compareAdmission(t *testing.T) {
 		"containers: [{name: a, image: x, resources: {limits: {cpu: 2}}}], initContainers: [{name: b, image: x}]",
 		"containers: [{name: a, image: x, ports: [{containerPort: 80}]}], hostNetwork: true, runtimeClassName: kata",
 		"containers: [{name: a, image: x, resources: {limits: {memory: 1Gi}}}], resources: {limits: {cpu: 8, memory: 4Gi}}",
+		"containers: [{name: a, image: x}], resources: {limits: {cpu: 8, memory: 4Gi}}",
 		"containers: [{name: a, image: x}], affinity: {podAntiAffinity: {" + required + ": [{" + term + ", mismatchLabelKeys: [team]}]}}",
 		"containers: [{name: a, image: x}], topologySpreadConstraints: [{" + term + ", maxSkew: 1, whenUnsatisfiable: DoNotSchedule}]",
 	} {

@@ -58,7 +58,11 @@ func forecast(t *testing.T, r *recording, source ...string) prediction {
 	add(q.Profile, "--scheduler-config", tempFile(t, "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: ["+q.Profile+"]}"))
 	with := func(args ...string) []string { return append(args, flags...) }
 
-	p := simulated(r, ask[explanation.Simulation](t, with("simulate")...))
+	simulation := ask[explanation.Simulation](t, with("simulate")...)
+	if slices.ContainsFunc(simulation.Warnings, func(w string) bool { return strings.HasPrefix(w, "cannot list") }) {
+		t.Errorf("warnings %q", simulation.Warnings)
+	}
+	p := simulated(r, simulation)
 	if q.Capacity {
 		c := ask[explanation.Capacity](t, with("capacity")...)
 		p.capacity = c.Free + c.WithPreemption
@@ -72,6 +76,10 @@ func forecast(t *testing.T, r *recording, source ...string) prediction {
 		list.Items = append(list.Items, *ask[explanation.Explanation](t, args...))
 	}
 	for _, e := range list.Items {
+		original, _, _ := strings.Cut(e.Pod.Name, "~")
+		if _, ran := r.Before[original]; ran && q.Drain+q.Fail != "" {
+			continue // recordings tell the own victims of pending and new pods only
+		}
 		if p.event = cmp.Or(p.event, e.Message); e.State != explanation.StateNoHelp {
 			p.Placed[appOf(e.Pod.Name)]++
 		}

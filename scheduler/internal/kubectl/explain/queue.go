@@ -53,7 +53,7 @@ func (q Queue) Explain(ctx context.Context, s *situation.Situation) ([]*Report, 
 		for i, p := range d.Pods {
 			key := keyOf(d.Originals[i])
 			if byPod[key] == nil {
-				if !asked(p) {
+				if !asked(p) && !q.asksAboutDisplaced(s, d.Originals[i]) {
 					continue
 				}
 				byPod[key] = &item{original: key, since: d.At}
@@ -113,6 +113,11 @@ func (q Queue) subjects(s *situation.Situation) func(*preemption.Pod) bool {
 		// A workload without members stands for more pods beside those that exist.
 		return pods[keyOf(p)] || a != nil && (len(a.Members) > 0 || s.Cluster.Pod(p.Namespace, p.Name) == nil && p.Owner == a.Sample.Owner)
 	}
+}
+
+// asksAboutDisplaced reports whether the pod is wanted and loses its node to a drain or a failure.
+func (q Queue) asksAboutDisplaced(s *situation.Situation, p *preemption.Pod) bool {
+	return q.Wanted != nil && (s.Drained[p.NodeName] || s.Failed[p.NodeName]) && q.Wanted(p)
 }
 
 // observe keeps the first cycle that evicts. Until there is one it keeps the first cycle,

@@ -41,8 +41,9 @@ func setState(ctx context.Context, s *situation.Situation, r *Report) error {
 		e.State = explanation.StateUnderWay
 		e.WaitsFor = waitingFor(s, x.Waiting)
 	case x.Outcome == preemption.OutcomePreempt && len(x.Delete) == 0:
-		e.State = explanation.StateFitsOnceGone
-		e.WaitsFor = waitingFor(s, x.Terminating)
+		if err := waitsForVictims(ctx, s, r); err != nil {
+			return err
+		}
 	case x.Outcome == preemption.OutcomePreempt:
 		e.State = explanation.StatePreempts
 	default:
@@ -54,6 +55,30 @@ func setState(ctx context.Context, s *situation.Situation, r *Report) error {
 		}
 	}
 	e.StateReason = stuck(e.WaitsFor)
+	return nil
+}
+
+// waitsForVictims sets the state of a pod whose victims are all terminating. Under a topology
+// spread the scheduler may wait for them although their leaving does not make room.
+func waitsForVictims(ctx context.Context, s *situation.Situation, r *Report) error {
+	victims, later := r.Examination.Terminating, s.Cluster.Clone()
+	for _, p := range victims {
+		if err := later.RemovePod(p.Namespace, p.Name); err != nil {
+			return err
+		}
+	}
+	then, err := s.EvaluatorFor(r.Pod).Preempt(ctx, later, r.Pod)
+	if err != nil {
+		return err
+	}
+	r.State, r.WaitsFor = explanation.StateFitsOnceGone, waitingFor(s, victims)
+	if then.Outcome == preemption.OutcomeFits {
+		return nil
+	}
+	r.notes = append(r.notes, fmt.Sprintf("the scheduler waits for %s, but the pod does not fit once that is gone; simulate tells what follows", named(r.WaitsFor)))
+	if then.Outcome == preemption.OutcomeUnhelpful {
+		r.State, r.WaitsFor = explanation.StateNoHelp, nil
+	}
 	return nil
 }
 

@@ -83,7 +83,6 @@ func (r *Reader) Scheduling(ctx context.Context, q Question) {
 	r.listIf(ctx, applied["StatefulSet"] || owners["StatefulSet"], "statefulsets")
 	r.listIf(ctx, applied["DaemonSet"] || creates && owners["DaemonSet"], "daemonsets")
 	if applied["Deployment"] || applied["ReplicaSet"] || creates && owners["ReplicaSet"] {
-		r.listIf(ctx, true, "deployments")
-		r.list(ctx, query{resource: "replicasets", fields: "status.replicas!=0"}) // most are history
+		r.listIf(ctx, true, "deployments", "replicasets")
 	}
 }

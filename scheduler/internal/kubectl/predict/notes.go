@@ -1,6 +1,10 @@
 package predict
 
-import "example.com/preemption/simulate"
+import (
+	"slices"
+
+	"example.com/preemption/simulate"
+)
 
 // noteUncertain says what was assumed or left out that bears on this outcome.
 func (m *Model) noteUncertain(r *simulate.Report) {
@@ -11,10 +15,8 @@ func (m *Model) noteUncertain(r *simulate.Report) {
 	if len(s.Cluster.Nodes()) > 100 && m.cycles > 0 {
 		s.Note("all nodes were compared; above 100 nodes kube-scheduler compares a sample, and may choose other nodes and victims")
 	}
-	for _, b := range r.Broken {
-		if b.Race {
-			s.Note("PDB %s is broken by a race: preemptors that arrive together may all see the same allowance; this is the worst case", b.Budget)
-		}
+	if slices.ContainsFunc(r.Broken, func(b simulate.BrokenBudget) bool { return b.Race }) {
+		s.Note("a race breaks PDBs: preemptors that arrive together may all see the same allowance; this is the worst case")
 	}
 	for _, p := range r.Pods {
 		m.notePod(&p)

@@ -15,6 +15,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
 // A Change is one thing that could be different: of the pod, of the cluster, or
@@ -213,6 +214,9 @@ func Requesting(pod *preemption.Pod, name string, amount int64) *preemption.Pod 
 func ParseAmount(name, value string) (int64, error) {
 	if !counted(name) {
 		return 0, fmt.Errorf("%q is no resource that a scheduler counts, such as cpu, memory or example.com/gpu", name)
+	}
+	if dump.HasLongExponent(value) {
+		return 0, fmt.Errorf("%q is too large or too small for a quantity", value)
 	}
 	q, err := resource.ParseQuantity(value)
 	if err != nil || q.Sign() < 0 || q.CmpInt64(math.MaxInt64/1000) > 0 {

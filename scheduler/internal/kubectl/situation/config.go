@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/scheme"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/validation"
@@ -81,6 +82,9 @@ func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedu
 	for _, pc := range profile.PluginConfig {
 		switch args := pc.Args.(type) {
 		case *config.NodeResourcesFitArgs:
+			if err := validation.ValidateNodeResourcesFitArgs(field.NewPath(pc.Name), args); err != nil {
+				return Config{}, fmt.Errorf("profile %s: %w", profile.SchedulerName, err)
+			}
 			ignore(len(args.IgnoredResources)+len(args.IgnoredResourceGroups) > 0, "ignored resources")
 		case *config.NodeAffinityArgs:
 			ignore(args.AddedAffinity != nil && args.AddedAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil, "required addedAffinity")

@@ -69,12 +69,17 @@ func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal str
 	object.Name, object.UID = p.Name, types.UID(fmt.Sprint("created-", l.created))
 	object.Spec.NodeName, object.Status = "", v1.PodStatus{}
 	object.DeletionTimestamp, object.DeletionGracePeriodSeconds, object.Finalizers = nil, nil, nil
-	if out.Object = &object; like.Spec.NodeName != "" { // its requests may have come from its status
+	if out.Object = &object; like.Spec.NodeName != "" { // a victim
+		admitted, err := admission.Replacement(&object, l.situation.Contents)
+		if err != nil {
+			return nil, err.Error(), nil
+		}
+		object = *admitted
 		fresh, err := l.situation.convert(&object)
 		if err != nil {
 			return nil, "", err
 		}
-		out.Requests, out.GracePeriod = fresh.Requests, fresh.GracePeriod
+		out.Requests, out.GracePeriod, out.Priority, out.PreemptionPolicy = fresh.Requests, fresh.GracePeriod, fresh.Priority, fresh.PreemptionPolicy
 	}
 	for i := range object.Spec.Volumes {
 		if refusal, err := l.createClaim(l.claimFor(&object, &object.Spec.Volumes[i])); err != nil || refusal != "" {

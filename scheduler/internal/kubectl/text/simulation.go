@@ -44,7 +44,7 @@ func (p *Printer) Simulation(ctx context.Context, x *explain.Played) error {
 	var details strings.Builder
 	if n := len(x.Events); n > shortTimeLine && !p.Steps {
 		w.printf("\n")
-		w.paragraph("", fmt.Sprintf("Victims: %s. --steps prints the time line (%d events).", cmp.Or(listing(victims, 4), "none"), n), plain)
+		w.paragraph("", fmt.Sprintf("Victims of preemption: %s. --steps prints the time line (%d events).", cmp.Or(listing(victims, 4), "none"), n), plain)
 	} else if n > 0 {
 		w.section("Time line")
 		w.err = errors.Join(w.err, x.Report.WriteTimeLine(&details))

@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
@@ -98,6 +99,18 @@ func (x *Index) outdated(t *template, p *preemption.Pod) bool {
 		return differ(p.Labels["pod-template-generation"], o.Annotations[appsv1.DeprecatedTemplateGeneration])
 	}
 	return false
+}
+
+// rolledBackTo reports whether the pod's ReplicaSet has the template, so that a Deployment
+// keeps the pod.
+func (x *Index) rolledBackTo(t *template, p *preemption.Pod) bool {
+	set, ok := x.objects[Key{p.Namespace, p.Owner}].(*appsv1.ReplicaSet)
+	if !ok {
+		return false
+	}
+	own := dump.WorkloadOf("apps/v1", "ReplicaSet", set).Templates[0].Pod.DeepCopy()
+	delete(own.Labels, appsv1.DefaultDeploymentUniqueLabelKey)
+	return equality.Semantic.DeepEqual(own, t.Pod)
 }
 
 // controller returns the workload that wants the pods of a template.

@@ -185,12 +185,17 @@ func (p *Plan) apply(t *template) error {
 		if err != nil {
 			return err
 		}
+		if !equality.Semantic.DeepEqual(merged.Selector(), stored.Selector()) {
+			return fmt.Errorf("%s would be refused: it exists, and its selector cannot be changed; keep the selector, or give it another name", stored)
+		}
 		t.of, t.Template, replicas = merged, merged.Templates[0], stored.Templates[0].Replicas
 		changed := !equality.Semantic.DeepEqual(t.Pod, stored.Templates[0].Pod)
 		if changed && key.Kind == "Job" {
 			return fmt.Errorf("%s would be refused: it exists, and a Job's template cannot be changed; give it another name", stored)
 		}
-		outdated = func(pod *preemption.Pod) bool { return changed || p.outdated(t, pod) }
+		outdated = func(pod *preemption.Pod) bool {
+			return changed && !p.rolledBackTo(t, pod) || !changed && p.outdated(t, pod)
+		}
 	} else if len(pods) > 0 {
 		p.situation.Note("%s has pods but is not in the input: whether its template changes is judged by their images, resources, labels and constraints", t.of)
 		if !t.of.Scaled && key.Kind != "Job" {
