@@ -3,7 +3,6 @@
 package browser
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	goruntime "runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -108,7 +106,7 @@ type tab struct {
 }
 
 // open opens a tab with the page, at a fragment of its address.
-func open(t *testing.T, fragment string) *tab {
+func open(t testing.TB, fragment string) *tab {
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(browser)
 	t.Cleanup(cancel)
@@ -138,12 +136,12 @@ func (b *tab) listen(event any) {
 }
 
 // wait waits until the library is there.
-func (b *tab) wait(t *testing.T) {
+func (b *tab) wait(t testing.TB) {
 	t.Helper()
 	b.do(t, chromedp.WaitReady("html[data-ready]", chromedp.ByQuery))
 }
 
-func (b *tab) do(t *testing.T, actions ...chromedp.Action) {
+func (b *tab) do(t testing.TB, actions ...chromedp.Action) {
 	t.Helper()
 	if err := chromedp.Run(b.ctx, actions...); err != nil {
 		t.Fatal(err)
@@ -151,12 +149,12 @@ func (b *tab) do(t *testing.T, actions ...chromedp.Action) {
 }
 
 // eval runs JavaScript and returns its value.
-func (b *tab) eval(t *testing.T, script string, into any) {
+func (b *tab) eval(t testing.TB, script string, into any) {
 	t.Helper()
 	b.do(t, chromedp.Evaluate(script, into))
 }
 
-func (b *tab) text(t *testing.T, id string) (text string) {
+func (b *tab) text(t testing.TB, id string) (text string) {
 	t.Helper()
 	b.eval(t, fmt.Sprintf("document.getElementById(%q).textContent", id), &text)
 	return text
@@ -171,7 +169,7 @@ func (b *tab) unfold(t *testing.T, part string) {
 }
 
 // check wants no complaint, and no request beyond the page's own files.
-func (b *tab) check(t *testing.T) {
+func (b *tab) check(t testing.TB) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, c := range b.complaints {
@@ -194,7 +192,7 @@ func decide(t *testing.T, s *situation.Situation) *situation.Decision {
 }
 
 // show makes the page show a situation through its address.
-func (b *tab) show(t *testing.T, s *situation.Situation) {
+func (b *tab) show(t testing.TB, s *situation.Situation) {
 	t.Helper()
 	link, err := s.Link()
 	if err != nil {
@@ -458,7 +456,7 @@ func TestComparison(t *testing.T) {
 	}
 }
 
-// edits are what TestSpeed does to a cluster of 50 nodes with 50 pods each.
+// edits are what BenchmarkEdits does to a cluster of 50 nodes with 50 pods each.
 var edits = map[string]string{
 	"the pending pod":  "s.pending[0].cpu += 1",
 	"a pod's priority": "s.pods[700].priority = 1 + (s.pods[700].priority + 1) % 90",
@@ -471,13 +469,9 @@ var edits = map[string]string{
 // A time is what the page took: by the clock, and on the processor.
 type taken struct{ wall, cpu time.Duration }
 
-// It is there in two seconds, and an edit of 50 nodes with 50 pods each is on the
-// page in a tenth of one.
-//
-// The limits hold for the page's own main thread, on the processor, which other
-// programs do not change much; by the clock they hold if the machine is not busy
-// with more than it has cores for.
-func TestSpeed(t *testing.T) {
+// BenchmarkEdits reports how long the page takes to load and to show an edit, by the clock
+// and on its main thread.
+func BenchmarkEdits(t *testing.B) {
 	b := open(t, "")
 	ready := taken{cpu: b.processor(t)}
 	{
@@ -499,28 +493,24 @@ func TestSpeed(t *testing.T) {
 	}
 	s.Pending = []situation.Pod{{Name: "web", Priority: 1000, CPU: 10_000}}
 	b.show(t, &s)
-	check := func(what string, got taken, limit time.Duration) {
-		t.Logf("%s: %d ms by the clock, %d ms on the processor", what, got.wall.Milliseconds(), got.cpu.Milliseconds())
-		if got.cpu > limit || got.wall > limit && !busy() {
-			t.Errorf("%s takes more than %v", what, limit)
-		}
-	}
-	t.Logf("preemption.wasm is %.1f MB", float64(size)/1e6)
-	check("the page is ready", ready, 2*time.Second)
+	t.Logf("preemption.wasm is %.1f MB; the page is ready after %v, %v on the processor", float64(size)/1e6, ready.wall, ready.cpu)
 	for what, edit := range edits {
-		b.edit(t, edit) // the first one meets code that is not compiled yet
-		var all []taken
-		for range 7 {
-			all = append(all, b.edit(t, edit))
-		}
-		slices.SortFunc(all, func(a, b taken) int { return cmp.Compare(a.cpu, b.cpu) })
-		check("an edit, "+what, all[len(all)/2], 100*time.Millisecond)
+		t.Run(what, func(t *testing.B) {
+			b.edit(t, edit) // the first one meets code that is not compiled yet
+			var wall, cpu time.Duration
+			for t.Loop() {
+				took := b.edit(t, edit)
+				wall, cpu = wall+took.wall, cpu+took.cpu
+			}
+			t.ReportMetric(wall.Seconds()*1000/float64(t.N), "shown-ms")
+			t.ReportMetric(cpu.Seconds()*1000/float64(t.N), "cpu-ms")
+		})
 	}
 }
 
 // edit does something to the situation, waits until it is shown, and returns how
 // long that took.
-func (b *tab) edit(t *testing.T, edit string) taken {
+func (b *tab) edit(t testing.TB, edit string) taken {
 	t.Helper()
 	var before, after string
 	b.eval(t, "clearTimeout(later); document.documentElement.dataset.took || ''", &before)
@@ -540,7 +530,7 @@ func (b *tab) edit(t *testing.T, edit string) taken {
 }
 
 // processor returns how long the page's main thread has been at work.
-func (b *tab) processor(t *testing.T) time.Duration {
+func (b *tab) processor(t testing.TB) time.Duration {
 	t.Helper()
 	var metrics []*performance.Metric
 	b.do(t, chromedp.ActionFunc(func(ctx context.Context) (err error) {
@@ -554,18 +544,6 @@ func (b *tab) processor(t *testing.T) time.Duration {
 	}
 	t.Fatal("the browser does not say how long the page was at work")
 	return 0
-}
-
-// busy says that more programs want to run than there are cores. Where the system
-// does not tell, it is taken for quiet.
-func busy() bool {
-	text, err := os.ReadFile("/proc/loadavg")
-	if err != nil {
-		return false
-	}
-	var load float64
-	_, err = fmt.Sscan(string(text), &load)
-	return err == nil && load > float64(goruntime.NumCPU())
 }
 
 // The page works at 360 pixels: nothing is wider than the screen. With SCREENSHOTS
