@@ -30,7 +30,7 @@ func newSituation(c *golden.Case, answer golden.Answer, release string) (*situat
 	return &situation{c, answer, r, state}, err
 }
 
-// rules are the rows of the table of releases in docs/conformance.md: a case
+// rules are the rows of the table of releases in release.go: a case
 // reaches one if a pod that may have to go is as the row says. "Fits with
 // everybody back" is missing: a scheduler only gets there with an extender.
 var rules = []reach{
