@@ -15,6 +15,7 @@
 // index it with [NewCluster], and ask an [Evaluator]. [Evaluator.Preempt] makes
 // the decision. [Evaluator.Examine] makes the same one and keeps every node's
 // result for [Examination.Explain]. [Evaluator.PreemptGroup] decides for a gang.
+// With a [Queue] for each tenant, all three also reclaim borrowed quota and keep limits.
 //
 // The steps are also functions of their own:
 //

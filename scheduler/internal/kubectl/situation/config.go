@@ -9,6 +9,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -117,7 +118,17 @@ func (s *Situation) applyConfig() {
 		c.policy = decide.Policy{NeverEvict: labels.Everything()}
 		s.Note("the profile has no preemption plugin, so nothing is evicted")
 	}
+	if c.policy.Budgets == preemption.BudgetsRespected && slices.ContainsFunc(s.Contents.Cluster.PodDisruptionBudgets, s.countedDifferently) {
+		s.Note("not modelled: for PDBs, %s also counts empty selectors and unlabelled pods, and may evict unready pods", plugin.Name)
+	}
 	s.Evaluator.Victims, s.Evaluator.Budgets = c.policy.Victims, c.policy.Budgets
+}
+
+// countedDifferently reports whether the plugin, which follows the Eviction API, may count a PDB
+// otherwise than the library does.
+func (s *Situation) countedDifferently(b *policyv1.PodDisruptionBudget) bool {
+	x := b.Spec.Selector
+	return b.Status.CurrentHealthy < b.Status.ExpectedPods || x != nil && len(x.MatchLabels) == 0 && s.State.Release.Before(preemption.Release138)
 }
 
 // Configure applies the parts of the policy that depend on the preemptor and the time.
