@@ -422,9 +422,13 @@ func (s *tenantSearch) shrink(g *elasticGroup) bool {
 		excluded[i], e.excluded = e.excluded, false
 	}
 	sub := s.newSearch(s.room, nil, firstPlanSteps)
-	sub.nearby, sub.lacks, sub.only = s.nearby, s.lacks, g
-	if len(s.lacks) == 0 {
-		sub.nearby = g.singles
+
+	// The filters may have needed the end for a pod on another node, which frees nothing here.
+	elsewhere := slices.DeleteFunc(slices.Clone(g.singles), func(e *eviction) bool { return slices.Contains(s.nearby, e) })
+	sub.nearby, sub.only = slices.Concat(s.nearby, elsewhere), g
+	for _, l := range s.lacks {
+		l.frees = slices.Concat(l.frees, make([]int64, len(elsewhere)))
+		sub.lacks = append(sub.lacks, l)
 	}
 	sub.extend()
 	for i, e := range g.singles {

@@ -56,6 +56,10 @@ func (w *world) pod(queue string) *preemption.Pod {
 	name := fmt.Sprintf("p%03d", w.serial)
 	p := &preemption.Pod{Name: name, UID: name, Queue: queue, Priority: int32(w.choose(4)), Requests: w.amounts(1, 2),
 		Labels: map[string]string{"app": fmt.Sprint(w.choose(3))}}
+	if w.oneIn(16) { // it repels an app from its rack, which may be that of other members
+		term := preemption.PodAffinityTerm{TopologyKey: "rack", Selector: &preemption.Selector{MatchLabels: map[string]string{"app": fmt.Sprint(w.choose(3))}}}
+		p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
+	}
 	if w.oneIn(12) {
 		p.HostPorts = []preemption.HostPort{{Port: 80}}
 	}
@@ -211,8 +215,12 @@ func (w *world) String() string {
 
 func describe(pods ...*preemption.Pod) (text string) {
 	for _, p := range pods {
-		text += fmt.Sprintf("pod %s on %q nominated %q queue %q group %q priority %d start %d %v %v ports %d termination %d\n",
-			p.Name, p.NodeName, p.NominatedNode, p.Queue, p.Group, p.Priority, p.Start.Unix(), p.Requests, p.Labels, len(p.HostPorts), p.Termination)
+		repels := ""
+		if p.Constraints != nil {
+			repels = fmt.Sprint(" repels ", p.Constraints.PodAntiAffinity[0].Selector.MatchLabels)
+		}
+		text += fmt.Sprintf("pod %s on %q nominated %q queue %q group %q priority %d start %d %v %v ports %d termination %d%s\n",
+			p.Name, p.NodeName, p.NominatedNode, p.Queue, p.Group, p.Priority, p.Start.Unix(), p.Requests, p.Labels, len(p.HostPorts), p.Termination, repels)
 	}
 	return text
 }
