@@ -85,7 +85,7 @@ func (c *Cluster) SetCompositePodGroup(g *CompositePodGroup) error {
 	if g == nil {
 		return errors.New("preemption: the composite pod group is nil")
 	}
-	if err := validateGroup("composite pod group", g.Name); err != nil {
+	if err := validateComposite(g); err != nil {
 		return err
 	}
 	c.ready()
@@ -121,11 +121,18 @@ func (c *Cluster) addCompositePodGroup(g *CompositePodGroup) error {
 	if c.groups.composite[objectKey{g.Namespace, g.Name}] != nil {
 		return fmt.Errorf("preemption: composite pod group %s/%s: there already is a composite pod group of that name", g.Namespace, g.Name)
 	}
-	if err := validateGroup("composite pod group", g.Name); err != nil {
+	if err := validateComposite(g); err != nil {
 		return err
 	}
 	c.groups.composite[objectKey{g.Namespace, g.Name}] = g
 	return nil
+}
+
+func validateComposite(g *CompositePodGroup) error {
+	if g.MinCount != 0 {
+		return fmt.Errorf("preemption: composite pod group %s/%s: its minimum count is %d: set it on the pod groups below instead", g.Namespace, g.Name, g.MinCount)
+	}
+	return validateGroup("composite pod group", g.Name)
 }
 
 func validateGroup(kind, name string) error {

@@ -26,6 +26,9 @@ type CompositePodGroup struct {
 	DisruptionMode  DisruptionMode
 	// Parent names the CompositePodGroup of the same namespace above this one.
 	Parent string
+	// MinCount must be zero: composite groups are not elastic. The field keeps the type
+	// convertible to and from [PodGroup].
+	MinCount int
 }
 
 // A DisruptionMode says whether the pods below a group may be evicted one by

@@ -105,7 +105,7 @@ func TestUsageErrors(t *testing.T) {
 		"-cpu -1":                         `invalid value "-1" for flag -cpu`,
 		"-cpu NaN":                        "not a number of CPUs",
 		"-cpu 3Gi":                        "not a number of CPUs",
-		"-release 1.35":                   `invalid value "1.35" for flag -release`,
+		"-release 1.31":                   `invalid value "1.31" for flag -release`,
 		"-bugdet":                         "flag provided but not defined: -bugdet",
 		"-budget node-1":                  `unexpected argument "node-1"`,
 		"-priority 1 -cpu 1000000000000m": "not a number of CPUs",

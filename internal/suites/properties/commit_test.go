@@ -95,6 +95,13 @@ func TestCommitGroupProperty(t *testing.T) {
 // committed is the state after a decision, written down.
 func committed(s preemption.ClusterState, r *preemption.Result) preemption.ClusterState {
 	s = evicted(s, r.Delete, r.ClearNominations)
+	if (twin{ClusterState: s}).before("1.35") { // victims that are terminating are marked too
+		for _, p := range r.Terminating {
+			marked := *p
+			marked.Termination = preemption.TerminatingByPreemption
+			s.Pods[slices.Index(s.Pods, p)] = &marked
+		}
+	}
 	switch r.Nomination {
 	case preemption.SetNomination:
 		s = nominatedIn(s, r.Preemptor, r.Node.Name)

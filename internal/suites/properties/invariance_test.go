@@ -2,6 +2,7 @@ package properties
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -45,7 +46,7 @@ func TestIrrelevantNodeProperty(t *testing.T) {
 			&preemption.Node{Name: "irrelevant", Taints: []preemption.Taint{{Key: "nobody tolerates this", Value: "z", Effect: preemption.NoExecute}}})
 		x := decide(t, e, s)
 		x.Statuses = filtered(x.Statuses, func(s string) bool {
-			return s != "irrelevant TaintToleration UnschedulableAndUnresolvable: node(s) had untolerated taint(s)"
+			return !strings.HasPrefix(s, "irrelevant TaintToleration UnschedulableAndUnresolvable: node(s) had untolerated taint")
 		})
 		if want.Outcome == "error" && x.Outcome == "error" {
 			return // names differ in the text of errors

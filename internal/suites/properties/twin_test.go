@@ -32,6 +32,9 @@ func (w twin) release() preemption.Release {
 	return cmp.Or(w.Release, preemption.Release138)
 }
 
+// before reports whether the release is older than a minor, such as "1.37".
+func (w twin) before(minor string) bool { return w.release().String() < minor }
+
 func (w twin) podsOn(n *preemption.Node) []*preemption.Pod {
 	return filtered(w.Pods, func(p *preemption.Pod) bool { return p.NodeName == n.Name })
 }
@@ -64,7 +67,11 @@ func (w twin) fits(n *preemption.Node, pods []*preemption.Pod) preemption.Status
 	}
 	for _, taint := range n.Taints {
 		if taint.Effect != preemption.PreferNoSchedule && !twinTolerates(p, taint) {
-			return preemption.Status{Code: preemption.Unresolvable, Filter: "TaintToleration", Reasons: []string{"node(s) had untolerated taint(s)"}}
+			reason := "node(s) had untolerated taint(s)"
+			if w.before("1.34") {
+				reason = fmt.Sprintf("node(s) had untolerated taint {%s: %s}", taint.Key, taint.Value)
+			}
+			return preemption.Status{Code: preemption.Unresolvable, Filter: "TaintToleration", Reasons: []string{reason}}
 		}
 	}
 	for k, v := range p.NodeSelector {
@@ -101,7 +108,7 @@ func (w twin) hasRoom(n *preemption.Node, pods []*preemption.Pod) preemption.Sta
 		}
 		status.Reasons = append(status.Reasons, "Insufficient "+name)
 		status.Code = max(status.Code, preemption.Unschedulable)
-		if want > n.Allocatable[name] {
+		if want > n.Allocatable[name] && !w.before("1.34") {
 			status.Code = preemption.Unresolvable
 		}
 	}
@@ -187,7 +194,7 @@ func (w twin) ancestry(p *preemption.Pod) []twinGroup {
 // kind and the pod's effective priority.
 func (w twin) unitOf(p *preemption.Pod) (unit string, v preemption.Victim) {
 	v = preemption.Victim{Priority: p.Priority}
-	if w.release() == preemption.Release136 {
+	if w.before("1.37") {
 		return "", v
 	}
 	if w.release() == preemption.Release137 && p.Group != "" {
@@ -305,7 +312,7 @@ func (w twin) violations(victims []*preemption.Victim) []int {
 				if !w.covers(b, p) || slices.Contains(b.Disrupted, p.Name) {
 					continue
 				}
-				if violates && w.release() != preemption.Release136 {
+				if violates && !w.before("1.37") {
 					continue // stopped at the first budget overdrawn
 				}
 				used[b]++
@@ -324,7 +331,7 @@ func (w twin) covers(b *preemption.PodDisruptionBudget, p *preemption.Pod) bool 
 		return false
 	}
 	conditions := len(b.Selector.MatchLabels) + len(b.Selector.MatchExpressions)
-	if (conditions == 0 || len(p.Labels) == 0) && w.release() < preemption.Release138 {
+	if (conditions == 0 || len(p.Labels) == 0) && w.before("1.38") {
 		return false
 	}
 	return twinMatches(b.Selector, p.Labels)
