@@ -166,6 +166,9 @@ func (t PodAffinityTerm) validate() error {
 	if err := t.NamespaceSelector.Validate(); err != nil {
 		return fmt.Errorf("namespaceSelector: %w", err)
 	}
+	if t.TopologyKey != "" && !isLabelKey(t.TopologyKey) { // the API server accepts any for a spread
+		return fmt.Errorf("topologyKey: %q is not a valid label key", t.TopologyKey)
+	}
 	return validateTopology(t.TopologyKey, t.Selector)
 }
 

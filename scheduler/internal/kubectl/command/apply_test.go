@@ -114,3 +114,24 @@ func TestMisspeltScoringStrategy(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, stderr)
 	}
 }
+
+func TestProtectionIsNamed(t *testing.T) {
+	started := strings.Replace(ownedPod("web-1", "web", "4", ""), "spec:", `status: {startTime: "2026-01-01T00:00:00Z"}, spec:`, 1)
+	cluster := oneNode + podJSON("p", `{"priority":9,"containers":[{"name":"a","resources":{"requests":{"cpu":"4"}}}]}`) +
+		documents(started, "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}, status: {currentHealthy: 1, desiredHealthy: 1, expectedPods: 1}}")
+	for _, tc := range []struct{ args, command, want string }{
+		{"neverEvict: {matchLabels: {app: web}}", "explain p", "pods are protected by neverEvict app=web"},
+		{"neverEvict: {matchLabels: {app: web}}", "can-evict web-1", "No priority is high enough"},
+		{"minRunTime: 10m", "explain p", "pods are protected by minRunTime 10m"},
+		{"minRunTime: 10m", "can-evict web-1", "it is protected by minRunTime 10m"},
+		{"budgets: Respected", "can-evict web-1", "the policy respects it"},
+		{"budgets: Respected", "simulate", "budget default/web"},
+	} {
+		config := fileWith(t, "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{plugins: {multiPoint: "+
+			"{enabled: [{name: Preemption}], disabled: [{name: DefaultPreemption}]}}, pluginConfig: [{name: Preemption, args: {"+tc.args+"}}]}]}")
+		_, stdout, stderr := run([]byte(cluster), append(strings.Fields(tc.command), "-f", "-", "--scheduler-config", config)...)
+		if !strings.Contains(stdout, tc.want) || strings.Contains(stdout, "no pod of lower priority") {
+			t.Errorf("%s with %s: want %q:\n%s%s", tc.command, tc.args, tc.want, stdout, stderr)
+		}
+	}
+}

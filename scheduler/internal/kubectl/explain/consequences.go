@@ -121,6 +121,9 @@ func diagnose(ctx context.Context, plan *workload.Plan, r *simulate.Report, list
 			return err
 		}
 		filters, _, _ := strings.Cut(x.Message(), ". ")
+		if why := x.PreemptionMessage(); strings.Contains(why, preemption.ReasonProtectedBy) {
+			filters += "; preemption: " + why
+		}
 		list[i].Reason = cmp.Or(filters, w.Reason)
 	}
 	return nil

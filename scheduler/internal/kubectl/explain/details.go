@@ -38,11 +38,33 @@ func details(s *situation.Situation, r *Report) (map[string]string, error) {
 		case n.FilterCause.Kind != preemption.CauseNone:
 			m[n.Node.Name] = n.FilterCause.String()
 		}
+		if rules := protections(s, r.Pod, n); rules != "" {
+			m[n.Node.Name] = strings.TrimPrefix(m[n.Node.Name]+"; "+ProtectedPods+rules, "; ")
+			r.Message = "" // the plugin's event names the rules in words of its own
+		}
 	}
 	if len(m) == 0 {
 		return nil, nil
 	}
 	return m, nil
+}
+
+// ProtectedPods precedes the rules in the detail of a node whose pods the profile protects.
+const ProtectedPods = "pods are protected by "
+
+// protections names the rules that protect pods of lower priority on a node that is no candidate.
+func protections(s *situation.Situation, preemptor *preemption.Pod, n *preemption.NodeReport) string {
+	if !n.Examined || n.Candidate != nil {
+		return ""
+	}
+	var rules []string
+	for _, p := range s.Cluster.PodsOn(n.Node) {
+		if rule, _ := s.Protection(p); rule != "" && p.Priority < preemptor.Priority && !slices.Contains(rules, rule) {
+			rules = append(rules, rule)
+		}
+	}
+	slices.Sort(rules)
+	return strings.Join(rules, " and ")
 }
 
 // untolerated names the first taint that keeps the pod away.

@@ -43,13 +43,14 @@ func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*ex
 		Budgets:           budgetsOf(s, pod),
 		Preemptors:        []explanation.Preemptor{},
 	}
-	if unit.Priority < math.MaxInt32 {
+	rule, lasts := s.Protection(pod)
+	if unit.Priority < math.MaxInt32 && !lasts {
 		lowest := unit.Priority + 1
 		e.LowestPriority = &lowest
 		e.Spared = spared(s, node, units, unit, lowest)
 	}
 	for _, c := range s.Contents.Cluster.PriorityClasses {
-		if c.Value > unit.Priority && (c.PreemptionPolicy == nil || *c.PreemptionPolicy != "Never") {
+		if !lasts && c.Value > unit.Priority && (c.PreemptionPolicy == nil || *c.PreemptionPolicy != "Never") {
 			e.Classes = append(e.Classes, c.Name)
 		}
 	}
@@ -58,7 +59,12 @@ func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*ex
 	if err := preemptors(ctx, s, e, pod, unit); err != nil {
 		return nil, err
 	}
-	e.Protection = protection(s, e, pod, unit)
+	if rule != "" {
+		e.Protection = []string{"it is protected by " + rule}
+	}
+	if !lasts {
+		e.Protection = append(e.Protection, protection(s, e, pod, unit)...)
+	}
 	e.Warnings = append(e.Warnings, s.Notes...)
 	return e, nil
 }
@@ -189,7 +195,9 @@ func protection(s *situation.Situation, e *explanation.EvictionRisk, pod *preemp
 		say("what counts is the priority of its group, %d, not its own, %d", unit.Priority, pod.Priority)
 	}
 	for _, b := range e.Budgets {
-		if b.Violated {
+		if b.Violated && s.Evaluator.Budgets == preemption.BudgetsRespected {
+			say("PDB %s/%s is exhausted, and the policy respects it", b.Namespace, b.Name)
+		} else if b.Violated {
 			say("PDB %s/%s is exhausted: the scheduler prefers other victims, but evicts this pod if there are none", b.Namespace, b.Name)
 		} else {
 			more := "disruptions"

@@ -140,8 +140,24 @@ func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod
 		e.Budgets = policy.BudgetsFor(preemptor.Priority)
 	}
 	if eligible := policy.Eligible(now); eligible != nil {
-		e.Eligible = eligible
+		e.Eligible, e.Contrast = eligible, false // a contrast would credit kube-scheduler with these rules
 	}
+}
+
+// Protection names the rule of the profile that keeps a pod from being evicted now, or is "".
+// The rule lasts unless it is the minimum run time.
+func (s *Situation) Protection(p *preemption.Pod) (rule string, lasts bool) {
+	policy := s.Config.policy
+	eligible := policy.Eligible(s.Now)
+	switch {
+	case eligible == nil || eligible(nil, &preemption.Victim{Pods: []*preemption.Pod{p}}, nil):
+		return "", false
+	case !s.Plugins.PostFiltersWith(plugin.Name):
+		return "a profile without preemption", true
+	case policy.NeverEvict != nil && policy.NeverEvict.Matches(labels.Set(p.Labels)):
+		return "neverEvict " + policy.NeverEvict.String(), true
+	}
+	return "minRunTime " + policy.MinRunTime.String(), false
 }
 
 // MinRunTime is how long the policy protects a pod after its start.

@@ -78,6 +78,10 @@ func whyNot(n *preemption.NodeReport, detail string) string {
 		return filter // the pod may not preempt
 	case !n.Examined:
 		return filter + "; no eviction helps"
+	case strings.Contains(detail, explain.ProtectedPods):
+		return filter
+	case strings.HasPrefix(n.Status.Message(), preemption.ReasonProtectedBy):
+		return n.Status.Message()
 	case n.Status.Message() == preemption.ReasonNoVictims:
 		return filter + "; no pod of lower priority"
 	case detail != "":

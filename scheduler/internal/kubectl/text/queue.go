@@ -54,7 +54,7 @@ func (p *Printer) Queue(list *explanation.List) error {
 		for _, v := range list.OtherVictims {
 			names = append(names, v.Namespace+"/"+v.Name)
 		}
-		w.paragraph("", "Evicted for other pods, such as the victims' replacements: "+listing(names, p.limit(n, 5))+".", plain)
+		w.paragraph("", "Evicted for other pending pods or for replacements: "+listing(names, p.limit(n, 5))+".", plain)
 	}
 	p.problems(w, list.Consequences, func(x explanation.WorkloadOutcome) bool { return x.Failed || x.NotCreated > 0 })
 	if len(list.LeftOut) > 0 {
