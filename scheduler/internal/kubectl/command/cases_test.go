@@ -139,7 +139,7 @@ func TestModel(t *testing.T) {
 		{"no race with a policy", burst, "", "simulate --budgets respected -o name", 0, "^pod/batch-1\npod/web-a\nW"},
 		{"the plugin's budgets", burst, "", "simulate -o name" + ours("budgets: Respected"), 0, "^pod/batch-1\npod/web-a\nW"},
 		{"priority over budgets", burst, "", "simulate" + ours("budgets: Respected, violateBudgetsFromPriority: 1"), 0, "1 PDB broken"},
-		{"neverEvict", fullNodes + urgent("p", ""), "", "explain p" + ours("neverEvict: {matchExpressions: [{key: x, operator: DoesNotExist}]}"), 1, "No preemption victims found"},
+		{"neverEvict", fullNodes + urgent("p", ""), "", "explain p" + ours("neverEvict: {matchExpressions: [{key: x, operator: DoesNotExist}]}"), 1, "pods are protected by neverEvict !x"},
 		{"a bad argument", burst, "", "simulate" + ours("minRunTime: soon"), 2, `plugin Preemption: args.minRunTime: Invalid value: "soon"`},
 		{"second in the queue", burst, "", "can-evict web-b", 1, "for pod default/p-2"},
 		{"v1beta1", fullNodes + beta(pdbDoc("db", "minAvailable: 1", 0)) + urgent("p", ""), "", "explain p -o name", 0, "^pod/batch-1\n"},
