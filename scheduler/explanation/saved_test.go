@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -11,8 +12,16 @@ import (
 	"example.com/preemption/scheduler/explanation"
 )
 
-// Answers that 0e043fd printed lose nothing when today's types read and write them.
+// Answers that released versions printed lose nothing when today's types read and write them.
 func TestSavedAnswers(t *testing.T) {
+	t.Run("0e043fd", reopenAll)
+	t.Run("703e857", func(t *testing.T) {
+		reopenAll(t)
+		t.Run("state-queue", reopen[explanation.List])
+	})
+}
+
+func reopenAll(t *testing.T) {
 	t.Run("audit", reopen[explanation.Audit])
 	t.Run("can-evict", reopen[explanation.EvictionRisk])
 	t.Run("capacity", reopen[explanation.Capacity])
@@ -26,7 +35,7 @@ func TestSavedAnswers(t *testing.T) {
 }
 
 func reopen[T any](t *testing.T) {
-	saved, err := os.ReadFile(filepath.Join("testdata", "0e043fd", filepath.Base(t.Name())+".json"))
+	saved, err := os.ReadFile(filepath.Join("testdata", strings.TrimPrefix(t.Name(), "TestSavedAnswers/")+".json"))
 	if err != nil {
 		t.Fatal(err)
 	}
