@@ -1,10 +1,8 @@
 package preemption
 
 import (
-	"cmp"
 	"context"
 
-	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
 )
 
@@ -85,21 +83,16 @@ func pickOneNode(ctx context.Context, candidates []*Candidate, orders []Order) (
 	}
 	count := len(orders)
 	compare := func(k, i, j int) int { return orders[k].Compare(candidates[i], candidates[j]) }
-	ready := func(int) {}
 	if builtin, ok := criteria(orders); ok {
-		// Built-in orders compare numbers, added up once for each candidate that is left.
-		numbers := make([]int64, len(candidates))
-		count = len(builtin)
-		compare = func(_, i, j int) int { return cmp.Compare(numbers[i], numbers[j]) }
-		ready = func(k int) {
-			for _, i := range left {
-				numbers[i] = candidates[i].number(builtin[k])
-			}
+		scores := make([]score.Score, len(candidates))
+		for i, c := range candidates {
+			scores[i] = c.score()
 		}
+		count = len(builtin)
+		compare = func(k, i, j int) int { return builtin[k].Compare(&scores[i], &scores[j]) }
 	}
 
 	for k := range count {
-		ready(k)
 		equals := left[:1] // the best so far, written behind what has been read
 		for _, i := range left[1:] {
 			if ctx.Err() != nil {
@@ -131,43 +124,6 @@ func compareStart(a, b *Candidate) int      { return by(score.ByStart, a, b) }
 func by(criterion func(a, b *score.Score) int, a, b *Candidate) int {
 	x, y := a.score(), b.score()
 	return criterion(&x, &y)
-}
-
-// compareBy compares candidates as PickOneNode does by built-in orders.
-func compareBy(order []best.Criterion, a, b *Candidate) int {
-	for _, by := range order {
-		if d := cmp.Compare(a.number(by), b.number(by)); d != 0 {
-			return d
-		}
-	}
-	return 0
-}
-
-// number is what a criterion goes by, the less the better: of the score, but that no
-// more is added up than it takes.
-func (c *Candidate) number(by best.Criterion) int64 {
-	switch by {
-	case best.Violations:
-		return int64(c.Violations)
-	case best.Top:
-		for _, v := range c.Victims {
-			for _, p := range v.Pods {
-				return int64(p.Priority)
-			}
-		}
-		return score.None.Top
-	case best.Sum:
-		var sum int64
-		for _, v := range c.Victims {
-			for _, p := range v.Pods {
-				sum += score.Weight(p.Priority)
-			}
-		}
-		return sum
-	case best.Pods:
-		return int64(countPods(c.Victims))
-	}
-	return ^scoreOf(c.Victims).Start
 }
 
 // score adds up what the candidate costs, in O(pods).

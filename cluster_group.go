@@ -44,7 +44,6 @@ func (c *Cluster) makeVictim(u *groupUnit) *Victim {
 	for i, id := range u.members {
 		v.Pods[i], v.Nodes[i] = c.pods.at(id).pod, c.slotOf(id).node
 	}
-	v.cached = cachedStart{&v.Pods[0], len(v.Pods), u.tally.Earliest()}
 	return v
 }
 

@@ -47,9 +47,10 @@ func (f *fastSearch) decideOn(node int, p *columnar.Proposal) (score.Score, bool
 	if k == nil {
 		return score.Score{}, false
 	}
-	order := -1
+	found, order := k.score(), -1
 	if len(f.leaders) > 0 {
-		order = compareBy(f.leading, k, f.leaders[0])
+		leader := f.leaders[0].score()
+		order = best.Compare(f.leading, &found, &leader)
 	}
 	if order < 0 {
 		f.leaders = f.leaders[:0]
@@ -57,7 +58,7 @@ func (f *fastSearch) decideOn(node int, p *columnar.Proposal) (score.Score, bool
 	if order <= 0 {
 		f.leaders = append(f.leaders, k)
 	}
-	return k.score(), true
+	return found, true
 }
 
 // candidateOn returns the candidate that Examine finds on a node, nil if there is none.

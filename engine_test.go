@@ -197,23 +197,6 @@ func TestBudgetsFindTheirPodsAmongMany(t *testing.T) {
 	}
 }
 
-// Names as pods have them tell nearly all pods of a node apart, so that few are looked
-// for one by one.
-func TestNamesTellPodsApart(t *testing.T) {
-	for _, format := range []string{"%d", "web-%d", "worker-%04d-x"} {
-		var seen seenPods
-		alike := 0
-		for i := range 200 {
-			if seen.again(&Pod{Name: fmt.Sprintf(format, i)}) {
-				alike++
-			}
-		}
-		if alike > 20 { // 200 pairs and 4,096 marks make five
-			t.Errorf("of 200 names like %s %d seem to be there twice", format, alike)
-		}
-	}
-}
-
 // A list has room for a pod that comes, and for a few more if it is long.
 func TestRoomForMore(t *testing.T) {
 	for n := range 1000 {

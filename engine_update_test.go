@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
@@ -64,7 +65,7 @@ func TestManyResources(t *testing.T) {
 		pod := func(name string) *preemption.Pod {
 			return &preemption.Pod{Name: name, NodeName: "n", Requests: requests}
 		}
-		c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{pod("a"), pod("b"), pod("c")}})
+		c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{pod("a"), pod("b"), pod("c")}})
 		for _, change := range []func() error{
 			func() error { return nil },
 			func() error { return c.AddPod(pod("d")) },
@@ -113,7 +114,7 @@ func TestBudgetsCrossZeroOverEveryKindOfVictim(t *testing.T) {
 					})
 				}
 				arrange(state.Pods)
-				c := newCluster(t, state)
+				c := fixture.NewCluster(t, state)
 				crossed := *budget
 				crossed.Allowed = 1 - allowed
 				if err := c.SetBudget(&crossed); err != nil {

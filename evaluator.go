@@ -1,10 +1,8 @@
 package preemption
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"slices"
 )
 
 // An Evaluator decides on preemptions. The zero value is kube-scheduler's
@@ -78,61 +76,6 @@ const (
 	// ReasonNoCandidate is given where extenders left no node.
 	ReasonNoCandidate = "no candidate node for preemption"
 )
-
-// decide judges all nodes as they are, checks the preemptor, dry-runs, asks the
-// extenders, and picks.
-func (q *query) decide(ctx context.Context) (*Examination, error) {
-	x := &q.examination
-	if err := q.judgeAll(ctx); err != nil {
-		return nil, err
-	}
-	if len(x.FitNodes) > 0 {
-		x.Result = Result{Outcome: OutcomeFits, Node: q.firstFit()}
-		return x, nil
-	}
-	filtered := func(s *nodeSlot) Code { return x.Nodes[s.index].Filter.Code }
-	if no := q.mayNot(filtered); no != nil {
-		x.Result = *no
-		return x, nil
-	}
-	if err := q.dryRunAll(ctx); err != nil {
-		return nil, err
-	}
-	if q.tenants != nil && ctx.Err() != nil {
-		return nil, context.Cause(ctx) // a search may have skipped Eligible
-	}
-	if len(x.Candidates) == 0 {
-		x.Result = Result{Outcome: OutcomeUnhelpful, Nomination: ClearNomination, Exact: q.exact()}
-		return x, x.failures()
-	}
-	if len(q.Extenders) > 0 {
-		var err error
-		if x.Candidates, err = extend(ctx, q.Extenders, q.preemptor, q.cluster, x.Candidates); err != nil {
-			return nil, err
-		}
-		if q.tenants != nil {
-			x.Candidates = slices.DeleteFunc(x.Candidates, func(k *Candidate) bool { return !q.tenants.legal(k.Victims) })
-		}
-	}
-	orders := q.orders()
-	if q.tenants != nil {
-		orders = q.tenants.orders()
-	}
-	best, decidedBy, err := pickOneNode(ctx, x.Candidates, orders)
-	if err != nil {
-		return nil, err
-	}
-	if best == nil {
-		x.Result = Result{Outcome: OutcomeUnhelpful, Reason: ReasonNoCandidate}
-		return x, nil
-	}
-	x.Result = q.cluster.preempt(q.preemptor, best)
-	x.Exact = q.exact()
-	if decidedBy >= 0 {
-		x.DecidedBy = orders[decidedBy].Name
-	}
-	return x, nil
-}
 
 func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {
 	if err := c.validatePending(preemptor); err != nil {

@@ -198,9 +198,6 @@ func PreemptSlow(e *Evaluator, c *Cluster, preemptor *Pod) (*Result, error) {
 	return e.preemptSlow(context.Background(), c, preemptor)
 }
 
-// SortByImportance is the sort by keys that decisions use.
-func SortByImportance(victims []*Victim) { sortByImportance(victims, nil) }
-
 // BenchCluster is a cluster that benchmarks run on, BenchGang a gang of theirs.
 func BenchCluster(nodes, pods, budgets int) *Cluster {
 	return workload{nodes: nodes, pods: pods, budgets: budgets}.cluster(benchSeed)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // A cluster rejects requests that are negative or overflow; a view of the
@@ -67,14 +68,14 @@ func refuseAll(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.
 // A refusal is passed on unchanged, with the name of the filter where the filter
 // itself gives none.
 func TestAllNamesTheFilter(t *testing.T) {
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	named := preemption.FilterFunc(func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
 		return preemption.Status{Code: preemption.Unresolvable, Filter: "own name", Reasons: []string{"a", "b"}}
 	})
 	for want, f := range map[string]preemption.Filter{
 		"FilterFunc Unschedulable: no":                preemption.FilterFunc(refuseAll),
 		"own name UnschedulableAndUnresolvable: a, b": named,
-		"OnePod Unschedulable: node(s) had a pod":     onePod{},
+		"OnePod Unschedulable: node(s) had a pod":     fixture.OnePod{},
 	} {
 		prepared, err := preemption.All(content{monotone: true}, preemption.All(f)).Prepare(preemptor, cluster)
 		if err != nil {
@@ -93,7 +94,7 @@ func TestAllNamesTheFilter(t *testing.T) {
 
 // All is monotone if all its members are.
 func TestAllIsMonotoneIfAllAre(t *testing.T) {
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	tests := []struct {
 		name    string
 		filters []preemption.Filter
@@ -133,13 +134,13 @@ func (f content) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared,
 
 // A filter that is not concerned with the preemptor takes no part.
 func TestUnconcernedFilters(t *testing.T) {
-	cluster, preemptor := twoEach(t)
-	prepared, err := preemption.All(unconcerned{}, unconcerned{}).Prepare(preemptor, cluster)
+	cluster, preemptor := fixture.TwoEach(t)
+	prepared, err := preemption.All(fixture.Unconcerned{}, fixture.Unconcerned{}).Prepare(preemptor, cluster)
 	if prepared != nil || err != nil {
 		t.Errorf("Prepare = %v, %v; want nil, nil: no member is concerned", prepared, err)
 	}
-	e := preemption.Evaluator{Filters: []preemption.Filter{unconcerned{}}}
-	for name, ask := range bothWays(&e) {
+	e := preemption.Evaluator{Filters: []preemption.Filter{fixture.Unconcerned{}}}
+	for name, ask := range fixture.BothWays(&e) {
 		r, err := ask(t.Context(), cluster, preemptor)
 		if err != nil || r.Outcome != preemption.OutcomeFits || r.Node.Name != "n0" {
 			t.Errorf("%s: %+v, %v; want it to fit on n0", name, r, err)
@@ -147,19 +148,11 @@ func TestUnconcernedFilters(t *testing.T) {
 	}
 }
 
-type unconcerned struct{}
-
-func (unconcerned) Name() string { return "Unconcerned" }
-
-func (unconcerned) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
-	return nil, nil
-}
-
 // A caller's filter that lets everything pass is not asked again; those behind it are
 // still taken for what they are, before and behind the built-in ones.
 func TestFiltersThatPassKeepTheirPlaces(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 2, preemption.PodCount: 10}}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{
 		{Name: "low", UID: "low", NodeName: "n", Requests: preemption.Resources{preemption.CPU: 2}},
 	}})
 	preemptor := &preemption.Pod{Name: "high", UID: "high", Priority: 1, Requests: preemption.Resources{preemption.CPU: 1}}

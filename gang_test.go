@@ -17,64 +17,17 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
-
-type failer interface {
-	Helper()
-	Fatalf(format string, args ...any)
-}
-
-// seeded tells the seed with a failure.
-type seeded struct {
-	*testing.T
-	seed uint64
-}
-
-func (s seeded) Fatalf(format string, args ...any) {
-	s.T.Helper()
-	s.T.Fatalf("seed %d: %s", s.seed, fmt.Sprintf(format, args...))
-}
-
-// forGangs checks so many small clusters, each with a gang that wants in.
-func forGangs(t *testing.T, n int, check func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang)) {
-	for seed := range uint64(n) {
-		w := world.New(world.Seeded(seed, 7))
-		c, err := preemption.NewCluster(w.SmallState())
-		if err != nil {
-			continue
-		}
-		check(seeded{t, seed}, w, c, w.Gang())
-	}
-}
-
-// gangEvaluator is one of several evaluators that decide about gangs.
-func gangEvaluator(w *world.World) *preemption.Evaluator {
-	e := &preemption.Evaluator{}
-	switch w.Choose(10) {
-	case 0:
-		e.Filters = append(preemption.DefaultFilters(), world.AntiAffinity{})
-	case 1:
-		e.Filters = []preemption.Filter{preemption.NodeResources()}
-	case 2:
-		e.Filters = []preemption.Filter{preemption.NodePorts(), preemption.All(preemption.NodeResources())}
-	case 3:
-		e.Filters = []preemption.Filter{preemption.NodePorts()}
-	case 4:
-		e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
-			return v.Pods[0].Labels["app"] != "x"
-		}
-	}
-	return e
-}
 
 // TestBestPlacementIsBest compares with all placements and all sets of victims.
 func TestBestPlacementIsBest(t *testing.T) {
 	t.Parallel()
 	count := make(map[string]int)
-	forGangs(t, size.Of(1200, 3000), func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
-		e := gangEvaluator(w)
+	fixture.ForGangs(t, size.Of(1200, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+		e := fixture.GangEvaluator(w)
 		r, err := e.PreemptGroup(context.Background(), c, g, preemption.BestPlacement{})
 		if err != nil {
 			t.Fatalf("%v", err)
@@ -329,8 +282,8 @@ func TestPlannersAreAll(t *testing.T) {
 // TestGangLaws holds results against what they promise.
 func TestGangLaws(t *testing.T) {
 	t.Parallel()
-	forGangs(t, size.Of(1000, 3000), func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
-		gangLaws(t, c, g, gangEvaluator(w))
+	fixture.ForGangs(t, size.Of(1000, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+		gangLaws(t, c, g, fixture.GangEvaluator(w))
 	})
 }
 
@@ -349,11 +302,11 @@ func FuzzGang(f *testing.F) {
 		if err != nil {
 			return
 		}
-		gangLaws(t, c, w.Gang(), gangEvaluator(w))
+		gangLaws(t, c, w.Gang(), fixture.GangEvaluator(w))
 	})
 }
 
-func gangLaws(t failer, c *preemption.Cluster, g *preemption.Gang, e *preemption.Evaluator) {
+func gangLaws(t fixture.Failer, c *preemption.Cluster, g *preemption.Gang, e *preemption.Evaluator) {
 	t.Helper()
 	before := world.Describe(c)
 	given, err := e.PreemptGroup(context.Background(), c, g, preemption.GivenPlacement{})
@@ -500,7 +453,7 @@ func TestGangCancelled(t *testing.T) {
 // Sums of what members request say what dry runs of the built-in filters do.
 func TestRoomsAreRuns(t *testing.T) {
 	fits := map[bool]int{}
-	forGangs(t, 1000, func(t failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	fixture.ForGangs(t, 1000, func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		nodes := make([]*preemption.Node, len(g.Members))
 		for i, m := range g.Members {
 			m.Priority = g.Priority
@@ -611,7 +564,7 @@ func TestGangTraceOfViolators(t *testing.T) {
 		state.Pods = append(state.Pods, &preemption.Pod{Namespace: "d", Name: "small", UID: "small", NodeName: "small", Labels: map[string]string{"app": "web"}})
 		got := map[string]int{}
 		e := &preemption.Evaluator{Trace: &preemption.Trace{Classified: func(n *preemption.Node, violating []preemption.Violation) { got[n.Name] += len(violating) }}}
-		r, err := e.PreemptGroup(t.Context(), newCluster(t, state), g, preemption.GivenPlacement{})
+		r, err := e.PreemptGroup(t.Context(), fixture.NewCluster(t, state), g, preemption.GivenPlacement{})
 		if err != nil || r.Violations != violators || len(r.Victims) != 3 {
 			t.Fatalf("%d violators: %v, %v", violators, r, err)
 		}
@@ -636,7 +589,7 @@ func TestGivenPlacementIsExactWhereNothingGoes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			one := preemption.Resources{preemption.CPU: 1}
-			c := newCluster(t, preemption.ClusterState{
+			c := fixture.NewCluster(t, preemption.ClusterState{
 				Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.CPU: test.cpu, preemption.PodCount: 9}}},
 				Pods:  []*preemption.Pod{{Namespace: "d", Name: "low", UID: "low", NodeName: "n", Requests: one}},
 			})
@@ -655,7 +608,7 @@ func TestGivenPlacementIsExactWhereNothingGoes(t *testing.T) {
 // A filter that is nil is an error, whoever decides.
 func TestNilFilters(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{{Name: "low", NodeName: "n"}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{{Name: "low", NodeName: "n"}}})
 	p := &preemption.Pod{Name: "high", Priority: 1}
 	for _, filters := range [][]preemption.Filter{{nil}, {preemption.NodeResources(), nil}, {preemption.All(preemption.NodeResources(), nil)}} {
 		e := &preemption.Evaluator{Filters: filters}
@@ -679,7 +632,7 @@ func TestNilFilters(t *testing.T) {
 func TestGangAfterResourcesHaveGone(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 10}}
 	app := map[string]string{"app": "x"}
-	c := newCluster(t, preemption.ClusterState{
+	c := fixture.NewCluster(t, preemption.ClusterState{
 		Nodes:             []*preemption.Node{node},
 		Pods:              []*preemption.Pod{{Namespace: "a", Name: "p", NodeName: "n", Labels: app, Requests: preemption.Resources{preemption.CPU: 1}}},
 		DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "a", Name: "b", Selector: &preemption.Selector{MatchLabels: app}}},
@@ -719,7 +672,7 @@ func TestGangBesideThoseThatStay(t *testing.T) {
 		if stays.HostPorts == nil {
 			seats = 1
 		}
-		c := newCluster(t, preemption.ClusterState{
+		c := fixture.NewCluster(t, preemption.ClusterState{
 			Nodes: []*preemption.Node{
 				{Name: "a", Allocatable: preemption.Resources{preemption.CPU: 4, preemption.PodCount: seats}},
 				{Name: "b", Allocatable: preemption.Resources{preemption.CPU: 4, preemption.PodCount: 2}},
@@ -759,7 +712,7 @@ func TestGangSparesBudgetsOverPorts(t *testing.T) {
 		node       string
 		violations int
 	}{{5, "b", 0}, {20, "a", 1}} {
-		c := newCluster(t, state)
+		c := fixture.NewCluster(t, state)
 		if err := c.AddPod(&preemption.Pod{Namespace: "d", Name: "other", UID: "u2", NodeName: "b", HostPorts: web, Priority: x.priority}); err != nil {
 			t.Fatal(err)
 		}
@@ -856,7 +809,7 @@ func TestErrorsOfAGangsFilters(t *testing.T) {
 	for _, m := range []string{"m0", "m1", "m2"} {
 		g.Members = append(g.Members, &preemption.Pod{Namespace: "d", Name: m, UID: m, Priority: 10, Requests: one})
 	}
-	c := newCluster(t, state)
+	c := fixture.NewCluster(t, state)
 	for name, planner := range map[string]func(f preemption.Filter) preemption.Planner{
 		"first node": func(f preemption.Filter) preemption.Planner {
 			return preemption.GivenPlacement{Placer: preemption.FirstNode(f)}
@@ -866,7 +819,7 @@ func TestErrorsOfAGangsFilters(t *testing.T) {
 		},
 		"best": func(preemption.Filter) preemption.Planner { return preemption.BestPlacement{} },
 	} {
-		ask := func(f faltering) (string, error) {
+		ask := func(f fixture.Faltering) (string, error) {
 			e := preemption.Evaluator{Filters: []preemption.Filter{f}}
 			r, err := e.PreemptGroup(t.Context(), c, g, planner(f))
 			if r == nil {
@@ -874,7 +827,8 @@ func TestErrorsOfAGangsFilters(t *testing.T) {
 			}
 			return r.Outcome.String(), err
 		}
-		everyCall{name, preemption.NodeResources(), true, ask, "preempt", ofResources}.check(t)
+		fixture.EveryCall{What: name, Filter: preemption.NodeResources(),
+			Once: true, Ask: ask, Want: "preempt", Says: fixture.OfResources}.Check(t)
 	}
 }
 
@@ -883,7 +837,7 @@ func TestErrorsOfAGangsFilters(t *testing.T) {
 func TestGangWaitsForEachVictimOnce(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 2, preemption.PodCount: 10}}
 	two := preemption.Resources{preemption.CPU: 2}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{
 		{Name: "leaving", NodeName: "n", Requests: two, Termination: preemption.TerminatingByPreemption},
 	}})
 	gang := &preemption.Gang{Priority: 9}

@@ -44,76 +44,8 @@ func MoreImportantVictim(a, b *Victim) bool { return CompareImportance(a, b) > 0
 // sortByImportance puts the most important victims first, by compare or, if that
 // is nil, by [CompareImportance]. Equals keep their order.
 func sortByImportance(victims []*Victim, compare func(a, b *Victim) int) {
-	if compare != nil {
-		slices.SortStableFunc(victims, func(a, b *Victim) int { return compare(b, a) })
-		return
+	if compare == nil {
+		compare = CompareImportance
 	}
-	if len(victims) <= few {
-		sortFew(victims)
-	} else {
-		sortMany(victims)
-	}
-}
-
-const (
-	few  = 64 // as many as a node mostly has
-	many = 2 * few
-)
-
-// sortFew puts each victim in its place among those before it. What CompareImportance
-// looks at is found out once for each.
-func sortFew(victims []*Victim) {
-	var (
-		ranks  [few]int64
-		starts [few]int64
-		sorted [few]*Victim
-	)
-	for i, v := range victims {
-		rank, start := v.rank(), v.earliest()
-		at := i
-		for ; at > 0; at-- {
-			o := at - 1
-			if ranks[o] > rank || ranks[o] == rank && (starts[o] < start || starts[o] == start && sorted[o].Pods[0].UID <= v.Pods[0].UID) {
-				break
-			}
-			ranks[at], starts[at], sorted[at] = ranks[o], starts[o], sorted[o]
-		}
-		ranks[at], starts[at], sorted[at] = rank, start, v
-	}
-	copy(victims, sorted[:len(victims)])
-}
-
-// sortMany does the same, in a time that does not grow with the square.
-func sortMany(victims []*Victim) {
-	type key struct {
-		rank  int64
-		start int64
-		at    int
-	}
-	var (
-		someKeys    [many]key
-		someVictims [many]*Victim
-	)
-	keys, unsorted := someKeys[:0], append(someVictims[:0], victims...)
-	for i, v := range victims {
-		keys = append(keys, key{v.rank(), v.earliest(), i})
-	}
-	slices.SortFunc(keys, func(a, b key) int {
-		switch {
-		case a.rank != b.rank:
-			return cmp.Compare(b.rank, a.rank)
-		case a.start != b.start:
-			return cmp.Compare(a.start, b.start)
-		}
-		return cmp.Or(cmp.Compare(unsorted[a.at].Pods[0].UID, unsorted[b.at].Pods[0].UID), a.at-b.at)
-	})
-	for i := range keys {
-		victims[i] = unsorted[keys[i].at]
-	}
-}
-
-// rank is all that counts before the start as one number, greater for the more important:
-// priority, kind, and the number of pods, of which there is room for 16 million.
-func (v *Victim) rank() int64 {
-	return int64(v.Priority)<<32 | int64(v.Kind)<<24 | int64(len(v.Pods))
+	slices.SortStableFunc(victims, func(a, b *Victim) int { return compare(b, a) })
 }

@@ -5,8 +5,8 @@ import (
 )
 
 // A PodDisruptionBudget limits how many of the pods it covers may be disrupted.
-// Preemption prefers to respect it and does not promise to: a budget is a cost,
-// never a reason to refuse.
+// By default a violation is a cost, as in kube-scheduler; with [BudgetsRespected]
+// it is a reason to refuse.
 type PodDisruptionBudget struct {
 	Namespace, Name string // together they identify the budget in a cluster
 	// Selector chooses the covered pods of the namespace. A nil selector covers

@@ -3,9 +3,7 @@ package preemption
 import (
 	"context"
 	"slices"
-	"sync"
 
-	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/parallel"
 )
 
@@ -24,7 +22,6 @@ type query struct {
 	detailed    bool     // keep the steps of each dry run
 	placeholder bool     // candidates without victims are for an extender to fill
 	ranked      bool     // nobody can tell in which order pods are taken from a node
-	lead        *leader  // nil: all candidates are kept
 	runs        []DryRun // by node, begun when first needed
 	potential   []int    // nodes that evictions may help
 	examination Examination
@@ -51,29 +48,6 @@ func (q *query) limited(status Status) Status {
 	return status
 }
 
-// A leader is the best candidate so far. Where nobody is shown the others they are not
-// kept, which is most of what a decision would write.
-type leader struct {
-	sync.Mutex
-	order []best.Criterion
-	best  Candidate // Node is nil until there is one
-	index int       // of its node
-}
-
-// challenge has a candidate take the lead if it is better, or as good and its node comes
-// first. Its victims are kept then.
-func (l *leader) challenge(c Candidate, index int, room *victimRoom) {
-	l.Lock()
-	defer l.Unlock()
-	if l.best.Node != nil {
-		if d := compareBy(l.order, &c, &l.best); d > 0 || d == 0 && index > l.index {
-			return
-		}
-	}
-	c.Victims = room.keep(c.Victims)
-	l.best, l.index = c, index
-}
-
 // newQuery prepares the filters, which may fail, before any node is looked at.
 func (e *Evaluator) newQuery(c *Cluster, preemptor *Pod, detailed bool) (*query, error) {
 	prepared, err := prepare(e.filters(), preemptor, c)
@@ -82,12 +56,64 @@ func (e *Evaluator) newQuery(c *Cluster, preemptor *Pod, detailed bool) (*query,
 	}
 	q := &query{Evaluator: e, cluster: c, preemptor: preemptor, prepared: prepared, detailed: detailed}
 	q.placeholder, q.ranked = e.extended(preemptor), anyOrder(prepared)
-	if order, ok := criteria(e.Orders); ok && !detailed && !c.hasTenants() && e.Accept == nil && e.Sampling == nil && len(e.Extenders) == 0 {
-		q.lead = &leader{order: order}
-	}
 	q.runs = make([]DryRun, len(c.nodes))
 	q.examination = Examination{Release: c.release, Nodes: make([]NodeReport, len(c.nodes))}
 	return q, nil
+}
+
+// decide judges all nodes as they are, checks the preemptor, dry-runs, asks the
+// extenders, and picks.
+func (q *query) decide(ctx context.Context) (*Examination, error) {
+	x := &q.examination
+	if err := q.judgeAll(ctx); err != nil {
+		return nil, err
+	}
+	if len(x.FitNodes) > 0 {
+		x.Result = Result{Outcome: OutcomeFits, Node: q.firstFit()}
+		return x, nil
+	}
+	filtered := func(s *nodeSlot) Code { return x.Nodes[s.index].Filter.Code }
+	if no := q.mayNot(filtered); no != nil {
+		x.Result = *no
+		return x, nil
+	}
+	if err := q.dryRunAll(ctx); err != nil {
+		return nil, err
+	}
+	if q.tenants != nil && ctx.Err() != nil {
+		return nil, context.Cause(ctx) // a search may have skipped Eligible
+	}
+	if len(x.Candidates) == 0 {
+		x.Result = Result{Outcome: OutcomeUnhelpful, Nomination: ClearNomination, Exact: q.exact()}
+		return x, x.failures()
+	}
+	if len(q.Extenders) > 0 {
+		var err error
+		if x.Candidates, err = extend(ctx, q.Extenders, q.preemptor, q.cluster, x.Candidates); err != nil {
+			return nil, err
+		}
+		if q.tenants != nil {
+			x.Candidates = slices.DeleteFunc(x.Candidates, func(k *Candidate) bool { return !q.tenants.legal(k.Victims) })
+		}
+	}
+	orders := q.orders()
+	if q.tenants != nil {
+		orders = q.tenants.orders()
+	}
+	best, decidedBy, err := pickOneNode(ctx, x.Candidates, orders)
+	if err != nil {
+		return nil, err
+	}
+	if best == nil {
+		x.Result = Result{Outcome: OutcomeUnhelpful, Reason: ReasonNoCandidate}
+		return x, nil
+	}
+	x.Result = q.cluster.preempt(q.preemptor, best)
+	x.Exact = q.exact()
+	if decidedBy >= 0 {
+		x.DecidedBy = orders[decidedBy].Name
+	}
+	return x, nil
 }
 
 // extended reports whether an extender is interested in the preemptor.
@@ -276,9 +302,6 @@ func (q *query) dryRunAll(ctx context.Context) error {
 		return err
 	}
 	x := &q.examination
-	if q.lead != nil && q.lead.best.Node != nil {
-		x.Candidates = append(x.Candidates, &q.lead.best)
-	}
 	for _, i := range q.potential {
 		if candidate := x.Nodes[i].Candidate; candidate != nil {
 			x.Candidates = append(x.Candidates, candidate)
@@ -345,7 +368,6 @@ func (q *query) dryRun(i int) {
 		r.Err = err
 	case !s.Status.Fits():
 		r.Status = s.Status
-	case len(s.Victims) > 0 && q.lead != nil: // it has been compared with the best
 	case len(s.Victims) > 0 || q.placeholder && !q.cluster.release.rules().emptySelectionIsError:
 		r.Candidate = &Candidate{Node: r.Node, Victims: s.Victims, Violations: s.Violations}
 	case q.cluster.release.rules().emptySelectionIsError:
@@ -406,12 +428,7 @@ func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Sele
 		}
 	}
 	selection, err := choose()
-	switch {
-	case q.lead == nil:
-		selection.Victims = room.keep(selection.Victims)
-	case len(selection.Victims) > 0:
-		q.lead.challenge(Candidate{s.node, selection.Victims, selection.Violations}, s.index, room)
-	}
+	selection.Victims = room.keep(selection.Victims)
 	if room != nil {
 		selection.Protected = nil // memory of the room, which the next node overwrites
 	}

@@ -24,17 +24,6 @@ type Victim struct {
 	Pods []*Pod
 	// Nodes tells where they run: Pods[i] on Nodes[i].
 	Nodes []*Node
-
-	cached cachedStart
-}
-
-// cachedStart is the earliest start of a group of a cluster's, which no caller
-// modifies, and the list of pods whose start it is: a copy that has come to have
-// other pods goes by those.
-type cachedStart struct {
-	of    **Pod
-	pods  int
-	start int64
 }
 
 // VictimKind ranks victims of equal priority: the greater is the more important.
@@ -90,9 +79,6 @@ func (v *Victim) Start() time.Time {
 
 // earliest is Start as a number that orders as the times do.
 func (v *Victim) earliest() int64 {
-	if c := &v.cached; c.of == &v.Pods[0] && c.pods == len(v.Pods) {
-		return c.start
-	}
 	first := int64(notStarted)
 	for _, p := range v.Pods {
 		first = min(first, startOf(p.Start))

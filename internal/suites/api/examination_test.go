@@ -1,14 +1,15 @@
-package preemption_test
+package api_test
 
 import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // Refusals without reasons leave nothing to count: a colon, no full stop.
 func TestMessageWithoutReasons(t *testing.T) {
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	mute := preemption.FilterFunc(func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
 		return preemption.Status{Code: preemption.Unschedulable}
 	})

@@ -1,10 +1,11 @@
-package preemption_test
+package api_test
 
 import (
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"runtime/debug"
@@ -84,7 +85,7 @@ func entryPoints(t *testing.T) []entryPoint {
 
 // documentedAsIgnored returns the words of the sentence "It ignores ..." in a method's comment.
 func documentedAsIgnored(t *testing.T, file, method string) []string {
-	parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
+	parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, file), nil, parser.ParseComments)
 	if err != nil {
 		t.Fatal(err)
 	}

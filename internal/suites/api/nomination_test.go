@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"math"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // A pending pod nominated to the node holds its place, unless it is the
@@ -29,12 +30,12 @@ func TestNominationOfThePreemptorItself(t *testing.T) {
 		p, nominee := test.preemptor, test.nominee
 		p.Priority, nominee.Priority = 10, 10
 		nominee.NominatedNode = "n"
-		c := newCluster(t, preemption.ClusterState{
+		c := fixture.NewCluster(t, preemption.ClusterState{
 			Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
 			Pods:  []*preemption.Pod{&nominee},
 		})
 		var e preemption.Evaluator
-		for name, ask := range bothWays(&e) {
+		for name, ask := range fixture.BothWays(&e) {
 			r, err := ask(t.Context(), c, &p)
 			if err != nil {
 				t.Fatal(err)
@@ -127,7 +128,7 @@ func TestNominationThatCounts(t *testing.T) {
 		{"an earlier pod was nominated elsewhere", p("1", "n0"), "", p("2", "n1"), true},
 	}
 	for _, test := range tests {
-		c, _ := twoEach(t)
+		c, _ := fixture.TwoEach(t)
 		leaving := *c.Pod("ns", "n1a")
 		leaving.Termination = preemption.TerminatingByPreemption
 		if err := c.UpdatePod(&leaving); err != nil {
@@ -143,8 +144,8 @@ func TestNominationThatCounts(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		e := preemption.Evaluator{Filters: []preemption.Filter{onePod{}}}
-		for name, ask := range bothWays(&e) {
+		e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}}
+		for name, ask := range fixture.BothWays(&e) {
 			r, err := ask(t.Context(), c, test.preemptor)
 			if err != nil {
 				t.Fatal(err)
@@ -159,7 +160,7 @@ func TestNominationThatCounts(t *testing.T) {
 // Lower nominations to the chosen node are cleared, but never the preemptor's
 // own, even if the cluster knows it with another priority.
 func TestClearedNominations(t *testing.T) {
-	c, preemptor := twoEach(t)
+	c, preemptor := fixture.TwoEach(t)
 	for _, p := range []*preemption.Pod{
 		{Namespace: "ns", Name: "lower", Priority: 9},
 		{Namespace: "ns", Name: "preemptor", Priority: 1}, // before its priority was raised
@@ -169,8 +170,8 @@ func TestClearedNominations(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	e := preemption.Evaluator{Filters: []preemption.Filter{onePod{}}}
-	for name, ask := range bothWays(&e) {
+	e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}}
+	for name, ask := range fixture.BothWays(&e) {
 		r, err := ask(t.Context(), c, preemptor)
 		if err != nil {
 			t.Fatal(err)
@@ -189,7 +190,7 @@ func TestNominationsBeforeTheNode(t *testing.T) {
 		requests int64
 		ok       bool
 	}{{half - 1, true}, {half, false}} {
-		c := newCluster(t, preemption.ClusterState{})
+		c := fixture.NewCluster(t, preemption.ClusterState{})
 		for _, name := range []string{"a", "b"} {
 			p := &preemption.Pod{Name: name, NominatedNode: "n", Requests: preemption.Resources{preemption.Memory: test.requests}}
 			if err := c.AddPod(p); err != nil {

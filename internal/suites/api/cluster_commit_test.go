@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // Sums on a node are looked at resource by resource: two may be near the end of int64, and
@@ -22,7 +23,7 @@ func TestCommitAtTheEndOfInt64(t *testing.T) {
 			Requests: preemption.Resources{preemption.CPU: math.MaxInt64 - 10, preemption.Memory: math.MaxInt64 - 10}}
 		preemptor := &preemption.Pod{Namespace: "d", Name: "preemptor", UID: "u2", Priority: 1,
 			Requests: preemption.Resources{preemption.CPU: 10, preemption.Memory: test.memory}}
-		c := newCluster(t, preemption.ClusterState{
+		c := fixture.NewCluster(t, preemption.ClusterState{
 			Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{
 				preemption.CPU: math.MaxInt64, preemption.Memory: math.MaxInt64, preemption.PodCount: 1}}},
 			Pods: []*preemption.Pod{victim, preemptor},
@@ -52,7 +53,7 @@ func TestCommitOfStalePieces(t *testing.T) {
 	leaving := &preemption.Pod{Name: "leaving", UID: "2", NodeName: "here", Termination: preemption.TerminatingByPreemption}
 	nominated := &preemption.Pod{Name: "nominated", UID: "3", NominatedNode: "there"}
 	pending := &preemption.Pod{Name: "pending", UID: "4"}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{here, there}, Pods: []*preemption.Pod{running, leaving, nominated, pending}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{here, there}, Pods: []*preemption.Pod{running, leaving, nominated, pending}})
 	as := func(p *preemption.Pod, change func(p *preemption.Pod)) *preemption.Pod {
 		other := *p
 		change(&other)
@@ -99,7 +100,7 @@ func TestCommitOfVictimsThatLeave(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 10}}
 	leaving := &preemption.Pod{Namespace: "d", Name: "leaving", NodeName: "n", Termination: preemption.TerminatingOther}
 	budget := &preemption.PodDisruptionBudget{Namespace: "d", Name: "all", Selector: &preemption.Selector{}, Allowed: 3}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{leaving}, DisruptionBudgets: []*preemption.PodDisruptionBudget{budget}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{leaving}, DisruptionBudgets: []*preemption.PodDisruptionBudget{budget}})
 	before := c.State()
 	if err := c.Commit(&preemption.Result{Node: node, Victims: []*preemption.Victim{{Pods: []*preemption.Pod{leaving}, Nodes: []*preemption.Node{node}}}}); err != nil {
 		t.Fatal(err)
@@ -122,7 +123,7 @@ func TestCommitTakesNominationsBack(t *testing.T) {
 			return c.CommitGroup(&preemption.GangResult{Nomination: preemption.ClearNomination, Assignments: []preemption.Assignment{{Pod: a}, {Pod: b}}})
 		},
 	} {
-		c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{a, b, other}})
+		c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{a, b, other}})
 		if err := commit(c); err != nil {
 			t.Fatalf("%s: %v", what, err)
 		}

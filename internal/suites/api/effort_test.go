@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/world"
 )
 
@@ -23,7 +24,7 @@ func TestEffortOfAGang(t *testing.T) {
 		}
 		state.Nodes = append(state.Nodes, node)
 	}
-	c := newCluster(t, state)
+	c := fixture.NewCluster(t, state)
 	gang := &preemption.Gang{Priority: 9}
 	for i := range 30 {
 		gang.Members = append(gang.Members, &preemption.Pod{Name: fmt.Sprint("member ", i), Priority: 9, Requests: preemption.Resources{preemption.CPU: 2000}})

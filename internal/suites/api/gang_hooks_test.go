@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
@@ -48,14 +49,14 @@ func TestGangAfterAVeto(t *testing.T) {
 	}
 	e := &preemption.Evaluator{Accept: preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 1 })}
 	for _, planner := range []preemption.Planner{nil, preemption.BestPlacement{}} {
-		if r := planGang(t, e, newCluster(t, s), gangOfGPUs(1, 1), planner); r.Outcome != preemption.OutcomeUnhelpful || r.Exact || r.Reason == "" {
+		if r := planGang(t, e, fixture.NewCluster(t, s), gangOfGPUs(1, 1), planner); r.Outcome != preemption.OutcomeUnhelpful || r.Exact || r.Reason == "" {
 			t.Errorf("%T: exact %t\n%s", planner, r.Exact, r.Explain())
 		}
 	}
 
 	// With a dearer pod of another owner there is a plan.
 	s.Nodes, s.Pods = append(s.Nodes, gpuNode("c", 1)), append(s.Pods, owned("db", "c", 2, "db"))
-	r := planGang(t, e, newCluster(t, s), gangOfGPUs(1, 1), preemption.BestPlacement{})
+	r := planGang(t, e, fixture.NewCluster(t, s), gangOfGPUs(1, 1), preemption.BestPlacement{})
 	if got := fmt.Sprint(r.Delete); got != "[/db /web-0]" || r.Exact {
 		t.Errorf("evicts %s, exact %t; want db and web-0, not exact", got, r.Exact)
 	}
@@ -66,9 +67,9 @@ func TestGangAfterAVeto(t *testing.T) {
 func TestGangPlansAreAccepted(t *testing.T) {
 	t.Parallel()
 	vetoes, plans := 0, 0
-	forGangs(t, size.Of(600, 3000), func(f failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	fixture.ForGangs(t, size.Of(600, 3000), func(f fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		accepted, vetoed := map[string]bool{}, false
-		e := gangEvaluator(w)
+		e := fixture.GangEvaluator(w)
 		e.Accept = func(m *preemption.Pod, n *preemption.Node, victims []*preemption.Victim) preemption.Status {
 			if slices.ContainsFunc(victims, func(v *preemption.Victim) bool { return v.Pods[0].Labels["app"] == "y" }) {
 				vetoed = true
@@ -107,7 +108,7 @@ func TestOrderOfMembersDoesNotDecide(t *testing.T) {
 			want = preemption.OutcomePreempt
 		}
 		for _, gpus := range [][]int64{{1, 4}, {4, 1}, {1, 2, 4}, {1, 4, 2}, {2, 1, 4}, {2, 4, 1}, {4, 1, 2}, {1, 1, 1, 4}} {
-			if r := planGang(t, &preemption.Evaluator{}, newCluster(t, s), gangOfGPUs(gpus...), preemption.BestPlacement{}); r.Outcome != want {
+			if r := planGang(t, &preemption.Evaluator{}, fixture.NewCluster(t, s), gangOfGPUs(gpus...), preemption.BestPlacement{}); r.Outcome != want {
 				t.Errorf("members %v: %v, want %v", gpus, r.Outcome, want)
 			}
 		}
@@ -116,7 +117,7 @@ func TestOrderOfMembersDoesNotDecide(t *testing.T) {
 
 // There is a potential victim, but evicting it makes no room for the second member.
 func TestGangPlacedInPartWithoutVictimsFits(t *testing.T) {
-	c := newCluster(t, preemption.ClusterState{
+	c := fixture.NewCluster(t, preemption.ClusterState{
 		Nodes: []*preemption.Node{gpuNode("a", 2), gpuNode("b", 1)},
 		Pods:  []*preemption.Pod{podOnGPUs("low", "b", 1, 1)},
 	})
@@ -124,19 +125,19 @@ func TestGangPlacedInPartWithoutVictimsFits(t *testing.T) {
 	g.MinCount = 1
 	for _, planner := range []preemption.Planner{nil, preemption.BestPlacement{}} {
 		r := planGang(t, &preemption.Evaluator{}, c, g, planner)
-		if r.Outcome != preemption.OutcomeFits || r.Nomination != preemption.KeepNomination || planOf(r).placed() != 1 {
+		if r.Outcome != preemption.OutcomeFits || r.Nomination != preemption.KeepNomination || placed(r) != 1 {
 			t.Errorf("%T: %v, nominations %v\n%s", planner, r.Outcome, r.Nomination, r.Explain())
 		}
 	}
 }
 
 func TestGangIsExactBesideNodeFiltersAndAbsentOnes(t *testing.T) {
-	c := newCluster(t, preemption.ClusterState{
+	c := fixture.NewCluster(t, preemption.ClusterState{
 		Nodes: []*preemption.Node{gpuNode("a", 1), gpuNode("b", 1), gpuNode("c", 1)},
 		Pods:  []*preemption.Pod{podOnGPUs("x", "a", 1, 1), podOnGPUs("y", "b", 2, 1), podOnGPUs("z", "c", 3, 1)},
 	})
 	rejecting := func(rejects func(member, node string) bool) *preemption.Evaluator {
-		return &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), unconcerned{},
+		return &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), fixture.Unconcerned{},
 			preemption.NodeFilter("custom", func(p *preemption.Pod, n *preemption.Node) (s preemption.Status) {
 				if rejects(p.Name, n.Name) {
 					s.Code = preemption.Unresolvable
@@ -189,8 +190,19 @@ func TestLaterMembersSeeEarlierOnesOnOtherNodes(t *testing.T) {
 	}
 	e := &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), repelledByM0{})}
 	for _, planner := range []preemption.Planner{nil, preemption.BestPlacement{}} {
-		if r := planGang(t, e, newCluster(t, s), gangOfGPUs(1, 1), planner); fmt.Sprint(r.Delete) != "[/p2 /p0]" {
+		if r := planGang(t, e, fixture.NewCluster(t, s), gangOfGPUs(1, 1), planner); fmt.Sprint(r.Delete) != "[/p2 /p0]" {
 			t.Errorf("%T: want the members in two zones:\n%s", planner, r.Explain())
 		}
 	}
+}
+
+// placed counts the members that have a node.
+func placed(r *preemption.GangResult) int {
+	n := 0
+	for _, a := range r.Assignments {
+		if a.Node != nil {
+			n++
+		}
+	}
+	return n
 }

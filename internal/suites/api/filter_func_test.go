@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // A function with a name is known by it, and declares whether it is monotone.
@@ -16,7 +17,7 @@ func TestPodsFilter(t *testing.T) {
 		}
 		return preemption.Status{}
 	}
-	view := busyNode()
+	view := fixture.BusyNode()
 	for _, monotone := range []bool{true, false} {
 		prepared, err := preemption.All(preemption.PodsFilter("Few", monotone, full)).Prepare(&preemption.Pod{Name: "h"}, view)
 		if err != nil {
@@ -25,7 +26,7 @@ func TestPodsFilter(t *testing.T) {
 		if got := prepared.(interface{ Monotone() bool }).Monotone(); got != monotone {
 			t.Errorf("monotone: %v, want %v", got, monotone)
 		}
-		run, err := prepared.Begin(view.node)
+		run, err := prepared.Begin(view.Node)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +52,7 @@ func TestPodsFilterShowsWhatIsLeft(t *testing.T) {
 		}
 		return preemption.Status{}
 	})
-	prepared, err := show.Prepare(&preemption.Pod{Name: "h"}, oneNode{node, pods})
+	prepared, err := show.Prepare(&preemption.Pod{Name: "h"}, fixture.OneNode{Node: node, Pods: pods})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +83,7 @@ func TestPodsFilterShowsWhatIsLeft(t *testing.T) {
 // A function is shown what is left on its node, and told of nothing elsewhere;
 // who removes a pod that is not there is told so.
 func TestFilterFuncSeesItsNode(t *testing.T) {
-	view := busyNode()
+	view := fixture.BusyNode()
 	var seen []string
 	f := preemption.FilterFunc(func(_ *preemption.Pod, n *preemption.Node, pods []*preemption.Pod) preemption.Status {
 		seen = append([]string{n.Name}, podNames(pods)...)
@@ -92,12 +93,12 @@ func TestFilterFuncSeesItsNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, err := prepared.Begin(view.node)
+	run, err := prepared.Begin(view.Node)
 	if err != nil {
 		t.Fatal(err)
 	}
 	elsewhere, stranger := &preemption.Node{Name: "elsewhere"}, &preemption.Pod{Namespace: "shop", Name: "stranger"}
-	if err := errors.Join(run.Remove(view.pods[1], view.node), run.Add(stranger, elsewhere), run.Remove(stranger, elsewhere), run.Add(stranger, view.node)); err != nil {
+	if err := errors.Join(run.Remove(view.Pods[1], view.Node), run.Add(stranger, elsewhere), run.Remove(stranger, elsewhere), run.Add(stranger, view.Node)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := run.Fits(); err != nil {
@@ -106,10 +107,10 @@ func TestFilterFuncSeesItsNode(t *testing.T) {
 	if want := []string{"node-a", "shop/batch", "shop/report", "shop/stranger"}; !slices.Equal(seen, want) {
 		t.Errorf("the function saw %v, want %v", seen, want)
 	}
-	if err := run.Remove(view.pods[1], view.node); err == nil {
+	if err := run.Remove(view.Pods[1], view.Node); err == nil {
 		t.Error("removing a pod twice is no error")
 	}
-	if got := podNames(view.pods); !slices.Equal(got, []string{"shop/batch", "shop/cache", "shop/report"}) {
+	if got := podNames(view.Pods); !slices.Equal(got, []string{"shop/batch", "shop/cache", "shop/report"}) {
 		t.Errorf("the view's own pods are now %v", got)
 	}
 }

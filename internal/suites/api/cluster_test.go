@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"errors"
@@ -9,11 +9,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // A node is told by its address: another of the same name is not the cluster's.
 func TestPodsOnAForeignNode(t *testing.T) {
-	cluster, _ := twoEach(t)
+	cluster, _ := fixture.TwoEach(t)
 	if pods := cluster.PodsOn(&preemption.Node{Name: "n0"}); pods != nil {
 		t.Errorf("PodsOn(another n0) = %v, want none", pods)
 	}
@@ -79,7 +80,7 @@ func TestEveryErrorOfAState(t *testing.T) {
 // list, and changes nothing.
 func TestUpdatesOfNothing(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 10}}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{{Name: "p", NodeName: "n"}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{{Name: "p", NodeName: "n"}}})
 	before := c.State()
 	for name, err := range map[string]error{
 		"the node is nil":                    c.AddNode(nil),
@@ -122,7 +123,7 @@ func TestUpdatesOfNothing(t *testing.T) {
 	if diff := cmp.Diff(before, c.State()); diff != "" {
 		t.Errorf("state (-before +after):\n%s", diff)
 	}
-	if _, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), newCluster(t, preemption.ClusterState{}), &preemption.Gang{Namespace: "d", Name: "g", Members: []*preemption.Pod{{Name: "m"}}}, nil); !errors.Is(err, preemption.ErrNoNodes) {
+	if _, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), fixture.NewCluster(t, preemption.ClusterState{}), &preemption.Gang{Namespace: "d", Name: "g", Members: []*preemption.Pod{{Name: "m"}}}, nil); !errors.Is(err, preemption.ErrNoNodes) {
 		t.Errorf("a gang without nodes: %v, want %v", err, preemption.ErrNoNodes)
 	}
 }
@@ -160,11 +161,11 @@ func TestSelectorsThatChange(t *testing.T) {
 	seen := map[int]int{}
 	for _, now := range selectors {
 		state.DisruptionBudgets = []*preemption.PodDisruptionBudget{budget(now)}
-		want := violations(newCluster(t, state))
+		want := violations(fixture.NewCluster(t, state))
 		seen[want]++
 		for _, before := range selectors {
 			state.DisruptionBudgets = []*preemption.PodDisruptionBudget{budget(before)}
-			c := newCluster(t, state)
+			c := fixture.NewCluster(t, state)
 			if err := c.SetBudget(budget(now)); err != nil {
 				t.Fatal(err)
 			}
@@ -184,7 +185,7 @@ func TestNominateBoundPods(t *testing.T) {
 	for i := range 3 {
 		state.Pods = append(state.Pods, &preemption.Pod{Name: fmt.Sprint(i), NodeName: "n"})
 	}
-	c := newCluster(t, state)
+	c := fixture.NewCluster(t, state)
 	for _, p := range state.Pods {
 		if err := c.Nominate(&preemption.Pod{Name: p.Name}, "n"); err == nil || !strings.Contains(err.Error(), "it is bound") {
 			t.Errorf("pod %s: %v, want an error that it is bound", p, err)

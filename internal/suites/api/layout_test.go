@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"go/ast"
@@ -12,6 +12,9 @@ import (
 	"sync"
 	"testing"
 )
+
+// root is the folder of the library.
+const root = "../../.."
 
 // sources lists the files of this folder, without those of tests.
 func sources(t *testing.T) (files, tests []string) {
@@ -58,6 +61,7 @@ func layerOf(file string) int {
 // A file uses declarations of its own layer and of those below. The one exception is
 // that the cluster builds the engine and reports every change to it.
 func TestLayers(t *testing.T) {
+	t.Chdir(root)
 	files, _ := sources(t)
 	for _, name := range files {
 		if layerOf(name) < 0 {
@@ -76,6 +80,7 @@ func TestLayers(t *testing.T) {
 // of another one, hides none of theirs, unless it is a method in the place of one of
 // the same signature.
 func TestNothingIsHidden(t *testing.T) {
+	t.Chdir(root)
 	for _, folder := range []string{".", "internal/columnar", "internal/best", "internal/cover"} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))
 		if err != nil {

@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"context"
@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // What speaks against the pod itself, or the settings, comes with no node.
 func TestFittingOfWhatIsInvalid(t *testing.T) {
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}})
 	for what, ask := range map[string]struct {
 		e *preemption.Evaluator
 		p *preemption.Pod
@@ -35,7 +36,7 @@ func TestFittingOfWhatIsInvalid(t *testing.T) {
 func TestFittingCancelled(t *testing.T) {
 	cause := errors.New("enough")
 	free := preemption.Resources{preemption.PodCount: 1}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n0", Allocatable: free}, {Name: "n1", Allocatable: free}, {Name: "n2", Allocatable: free}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n0", Allocatable: free}, {Name: "n1", Allocatable: free}, {Name: "n2", Allocatable: free}}})
 	unknown := func(*preemption.Node) (preemption.Status, bool) { return preemption.Status{}, false }
 	for way, e := range map[string]*preemption.Evaluator{"engine": {}, "functions": {Statuses: unknown}} {
 		ctx, cancel := context.WithCancelCause(t.Context())

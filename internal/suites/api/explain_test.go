@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"math"
@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // The last lines of an explanation say what to do and what chose it.
 func TestExplainConcludes(t *testing.T) {
-	tie, preemptor := twoEach(t)
+	tie, preemptor := fixture.TwoEach(t)
 	leaving := *tie.Pod("ns", "n0b")
 	leaving.Termination = preemption.TerminatingOther
 	if err := tie.UpdatePod(&leaving); err != nil {
@@ -23,7 +24,7 @@ func TestExplainConcludes(t *testing.T) {
 	never.PreemptionPolicy = preemption.PreemptNever
 	weak := *preemptor
 	weak.Priority = 0
-	one := []preemption.Filter{onePod{}}
+	one := []preemption.Filter{fixture.OnePod{}}
 	tests := []struct {
 		name      string
 		evaluator preemption.Evaluator
@@ -88,7 +89,7 @@ func TestExplainAmounts(t *testing.T) {
 		{preemption.EphemeralStorage, 1 << 30, "1Gi"}, {"example.com/gpu", 1024, "1024"},
 	}
 	for _, test := range tests {
-		c := newCluster(t, preemption.ClusterState{
+		c := fixture.NewCluster(t, preemption.ClusterState{
 			Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
 			Pods: []*preemption.Pod{
 				{Name: "stays", NodeName: "n", Priority: 2, Requests: preemption.Resources{preemption.CPU: 250, preemption.Memory: 1 << 30}},

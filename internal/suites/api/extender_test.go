@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 type process = func(context.Context, *preemption.Pod, []*preemption.Candidate) ([]*preemption.Candidate, error)
@@ -21,7 +22,7 @@ func answer(f func([]*preemption.Candidate) []*preemption.Candidate) process {
 }
 
 func fails(context.Context, *preemption.Pod, []*preemption.Candidate) ([]*preemption.Candidate, error) {
-	return nil, errHook
+	return nil, fixture.ErrHook
 }
 
 // only keeps the candidates on these nodes, in this order.
@@ -56,7 +57,7 @@ func with(node string, change func(*preemption.Candidate)) process {
 
 func noVictims(c *preemption.Candidate) { c.Victims = nil }
 
-// The nodes of twoEach are n0, n1 and n2, equally good, two victims each.
+// The nodes of fixture.TwoEach are n0, n1 and n2, equally good, two victims each.
 func TestExtenders(t *testing.T) {
 	foreign := &preemption.Node{Name: "n1"} // not the cluster's, whatever its name
 	tests := []struct {
@@ -87,13 +88,13 @@ func TestExtenders(t *testing.T) {
 		{"negative violations", []preemption.Extender{{Name: "x", Process: with("n1", func(c *preemption.Candidate) { c.Violations = -1 })}}, "error preemption: extender x: it returned a negative number of violations on node n1: -1"},
 		{"scribbles over its argument", []preemption.Extender{{Ignorable: true, Process: func(_ context.Context, _ *preemption.Pod, c []*preemption.Candidate) ([]*preemption.Candidate, error) {
 			clear(c)
-			return nil, errHook
+			return nil, fixture.ErrHook
 		}}}, "preempt n0"},
 	}
 	for _, test := range tests {
-		cluster, preemptor := twoEach(t)
-		e := preemption.Evaluator{Filters: []preemption.Filter{onePod{}}, Extenders: test.extenders}
-		for name, ask := range bothWays(&e) {
+		cluster, preemptor := fixture.TwoEach(t)
+		e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}, Extenders: test.extenders}
+		for name, ask := range fixture.BothWays(&e) {
 			r, err := ask(t.Context(), cluster, preemptor)
 			if got := inWords(r, err); got != test.want {
 				t.Errorf("%s: %s: %s, want %s", test.name, name, got, test.want)
@@ -115,9 +116,9 @@ func inWords(r *preemption.Result, err error) string {
 // The extender is given the candidates in node order, and the context.
 func TestExtenderIsShownTheCandidates(t *testing.T) {
 	type key struct{}
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	var seen []string
-	e := preemption.Evaluator{Filters: []preemption.Filter{onePod{}}, Extenders: []preemption.Extender{{
+	e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}, Extenders: []preemption.Extender{{
 		Process: func(ctx context.Context, p *preemption.Pod, candidates []*preemption.Candidate) ([]*preemption.Candidate, error) {
 			seen = append(seen, fmt.Sprint(ctx.Value(key{}), " ", p))
 			for _, c := range candidates {
@@ -165,13 +166,13 @@ func TestNothingToEvict(t *testing.T) {
 		{"1.38, not interested", preemption.Release138, []preemption.Extender{{Interested: func(*preemption.Pod) bool { return false }, Process: addVictims}}, "unhelpful "},
 	}
 	for _, test := range tests {
-		cluster := newCluster(t, preemption.ClusterState{
+		cluster := fixture.NewCluster(t, preemption.ClusterState{
 			Release: test.release,
 			Nodes:   []*preemption.Node{{Name: "n0"}},
 			Pods:    []*preemption.Pod{{Namespace: "ns", Name: "a", NodeName: "n0"}},
 		})
 		e := preemption.Evaluator{Filters: []preemption.Filter{}, Statuses: statuses, Extenders: test.extenders}
-		for name, ask := range bothWays(&e) {
+		for name, ask := range fixture.BothWays(&e) {
 			r, err := ask(t.Context(), cluster, &preemption.Pod{Name: "preemptor", Priority: 10})
 			if got := inWords(r, err); got != test.want {
 				t.Errorf("%s: %s: %q, want %q", test.name, name, got, test.want)
@@ -186,7 +187,7 @@ func TestNothingToEvict(t *testing.T) {
 // An extender may hand on a candidate that was shown to it without victims, but
 // not take all victims from another.
 func TestPlaceholderOfAnotherNode(t *testing.T) {
-	cluster := newCluster(t, preemption.ClusterState{
+	cluster := fixture.NewCluster(t, preemption.ClusterState{
 		Nodes: []*preemption.Node{{Name: "n0"}, {Name: "n1"}},
 		Pods:  []*preemption.Pod{{Namespace: "ns", Name: "a", NodeName: "n0"}, {Namespace: "ns", Name: "b", NodeName: "n1"}},
 	})
@@ -202,7 +203,7 @@ func TestPlaceholderOfAnotherNode(t *testing.T) {
 		},
 		Extenders: []preemption.Extender{{Name: "x", Process: with("n1", noVictims)}},
 	}
-	for name, ask := range bothWays(&e) {
+	for name, ask := range fixture.BothWays(&e) {
 		r, err := ask(t.Context(), cluster, &preemption.Pod{Name: "preemptor", Priority: 10})
 		if want := "error preemption: extender x: preemption: node n1: ask extender: expected at least one victim pod"; inWords(r, err) != want {
 			t.Errorf("%s: %s, want %s", name, inWords(r, err), want)

@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 func queueOfGPUs(name, parent string, guarantee int64) *preemption.Queue {
@@ -49,7 +50,7 @@ func decideAndCommit(t *testing.T, c *preemption.Cluster, p *preemption.Pod, wan
 }
 
 func TestReclaimedRoomIsNotTakenBack(t *testing.T) {
-	c := newCluster(t, lentOut(2, 1))
+	c := fixture.NewCluster(t, lentOut(2, 1))
 	owner, replacement := tenantPod("a0", "a", "", 0, 1), tenantPod("b0-again", "b", "", 100, 1)
 	decideAndCommit(t, c, owner, "preempt [/b0]")
 	decideAndCommit(t, c, owner, "waiting []") // for a victim of higher priority
@@ -71,14 +72,14 @@ func TestTwoPreemptorsDoNotReclaimTheSameQuota(t *testing.T) {
 	// The first one's nomination uses up the guarantee.
 	s := lentOut(3, 1)
 	s.Queues[1] = queueOfGPUs("b", "", 0)
-	c := newCluster(t, s)
+	c := fixture.NewCluster(t, s)
 	decideAndCommit(t, c, tenantPod("a0", "a", "", 0, 1), "preempt [/b0]")
 	decideAndCommit(t, c, tenantPod("a1", "a", "", 0, 1), "unhelpful []")
 
 	// The first one's victim has returned all that was borrowed.
 	s = lentOut(3, 1)
 	s.Queues = append(s.Queues, queueOfGPUs("c", "", 1))
-	c = newCluster(t, s)
+	c = fixture.NewCluster(t, s)
 	r := decideAndCommit(t, c, tenantPod("a0", "a", "", 0, 1), "preempt [/b0]")
 	decideAndCommit(t, c, tenantPod("c0", "c", "", 1000, 1), "unhelpful []")
 	if want := []preemption.Borrowing{{Queue: "b", Resource: "gpu", Use: 3, Guarantee: 2}}; !reflect.DeepEqual(r.Borrowings, want) {
@@ -92,7 +93,7 @@ func TestLimitsHoldWhereNodesAreFree(t *testing.T) {
 		Nodes:  []*preemption.Node{gpuNode("free", 8), gpuNode("small", 1)},
 		Pods:   []*preemption.Pod{tenantPod("old", "a", "small", 1, 1)},
 	}
-	c, e, p := newCluster(t, s), &preemption.Evaluator{}, tenantPod("new", "a", "", 0, 2)
+	c, e, p := fixture.NewCluster(t, s), &preemption.Evaluator{}, tenantPod("new", "a", "", 0, 2)
 	for n := range e.Fitting(t.Context(), c, p) {
 		t.Errorf("Fitting yields %v", n)
 	}
@@ -102,7 +103,7 @@ func TestLimitsHoldWhereNodesAreFree(t *testing.T) {
 	g := gangOfGPUs(1, 1)
 	g.MinCount, g.Policy = 1, preemption.GangNeverPreempts
 	g.Members[0].Queue, g.Members[1].Queue = "a", "a"
-	if r := planGang(t, e, c, g, nil); r.Outcome != preemption.OutcomeFits || planOf(r).placed() != 1 {
+	if r := planGang(t, e, c, g, nil); r.Outcome != preemption.OutcomeFits || placed(r) != 1 {
 		t.Errorf("want one member placed:\n%s", r.Explain())
 	}
 	if r := decideAndCommit(t, c, tenantPod("urgent", "a", "", 2, 2), "preempt [/old]"); r.Node.Name != "free" {
@@ -118,7 +119,7 @@ func TestExtendersCannotMakeAPlanIllegal(t *testing.T) {
 			return []*preemption.Candidate{{Node: list[0].Node, Victims: both}}, nil
 		},
 	}}}
-	if r, err := e.Preempt(t.Context(), newCluster(t, s), tenantPod("a0", "a", "", 0, 1)); err != nil || r.Outcome != preemption.OutcomeUnhelpful {
+	if r, err := e.Preempt(t.Context(), fixture.NewCluster(t, s), tenantPod("a0", "a", "", 0, 1)); err != nil || r.Outcome != preemption.OutcomeUnhelpful {
 		t.Errorf("%+v, %v; want unhelpful: b has borrowed one GPU, not two", r, err)
 	}
 }
@@ -130,7 +131,7 @@ func TestUseBeyond64Bits(t *testing.T) {
 	for _, n := range []string{"x", "y", "z"} {
 		s.Nodes, s.Pods = append(s.Nodes, gpuNode(n, large)), append(s.Pods, tenantPod(n, "b", n, 0, large))
 	}
-	c := newCluster(t, s)
+	c := fixture.NewCluster(t, s)
 	if _, err := new(preemption.Evaluator).Preempt(t.Context(), c, tenantPod("a0", "a", "", 0, 1)); err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +159,7 @@ func TestQueueErrors(t *testing.T) {
 			t.Errorf("%s: %v, want an error with %q", what, err, want)
 		}
 	}
-	c := newCluster(t, valid())
+	c := fixture.NewCluster(t, valid())
 	for want, q := range map[string]*preemption.Queue{
 		"in the cycle x -> x":                   {Name: "x", Parent: "x"},
 		"queue x: its parent nobody is unknown": {Name: "x", Parent: "nobody"},
@@ -205,7 +206,7 @@ func TestQueueErrors(t *testing.T) {
 	_, err = e.PreemptGroup(t.Context(), c, g, nil)
 	check("PreemptGroup", err, "3 required of 2 members")
 
-	if got, want := c.State(), newCluster(t, valid()).State(); !reflect.DeepEqual(got, want) {
+	if got, want := c.State(), fixture.NewCluster(t, valid()).State(); !reflect.DeepEqual(got, want) {
 		t.Errorf("the errors have changed the cluster: %+v, want %+v", got, want)
 	}
 }

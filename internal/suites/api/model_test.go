@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"math"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 func TestTolerates(t *testing.T) {
@@ -62,9 +63,9 @@ func TestWords(t *testing.T) {
 		{preemption.KindCompositePodGroup.String(), "CompositePodGroup"},
 		{(&preemption.Victim{Pods: []*preemption.Pod{{Namespace: "ns", Name: "a"}}}).String(), "ns/a"},
 		{(&preemption.Victim{Kind: preemption.KindPodGroup, Group: "g", Pods: []*preemption.Pod{{Namespace: "ns", Name: "a"}}}).String(), "PodGroup ns/g"},
-		{(&preemption.StepError{Step: "begin", Node: "n", Err: errHook}).Error(), "preemption: node n: begin: hook failed"},
-		{(&preemption.StepError{Step: "add pod", Node: "n", Pod: "ns/a", Err: errHook}).Error(), "preemption: node n: add pod ns/a: hook failed"},
-		{(&preemption.FilterError{Filter: "F", Err: errHook}).Error(), "filter F: hook failed"},
+		{(&preemption.StepError{Step: "begin", Node: "n", Err: fixture.ErrHook}).Error(), "preemption: node n: begin: hook failed"},
+		{(&preemption.StepError{Step: "add pod", Node: "n", Pod: "ns/a", Err: fixture.ErrHook}).Error(), "preemption: node n: add pod ns/a: hook failed"},
+		{(&preemption.FilterError{Filter: "F", Err: fixture.ErrHook}).Error(), "filter F: hook failed"},
 	}
 	for _, test := range tests {
 		if test.got != test.want {
@@ -102,7 +103,7 @@ func TestErrorsDoNotDependOnMapOrder(t *testing.T) {
 	for _, name := range []string{"m", "c", "z", "a", "k", "b", "x", "q"} {
 		amounts[name] = -1
 	}
-	cluster, _ := twoEach(t)
+	cluster, _ := fixture.TwoEach(t)
 	bad, most := map[string]string{}, preemption.Resources{}
 	for name := range amounts {
 		bad[name], most[name] = "-", math.MaxInt64

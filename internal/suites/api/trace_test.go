@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // Examine tells of the nodes that were looked at, in node order, whatever the
@@ -17,7 +18,7 @@ func TestTraceIsInNodeOrder(t *testing.T) {
 		return &preemption.Pod{Namespace: "ns", Name: name, UID: name, NodeName: node, Priority: priority, Requests: preemption.Resources{preemption.CPU: cpu}}
 	}
 	budget := &preemption.PodDisruptionBudget{Namespace: "ns", Name: "all", Selector: &preemption.Selector{}}
-	c := newCluster(t, preemption.ClusterState{
+	c := fixture.NewCluster(t, preemption.ClusterState{
 		Nodes: []*preemption.Node{
 			{Name: "cordoned", Allocatable: room, Unschedulable: true},
 			{Name: "mixed", Allocatable: room},
@@ -106,10 +107,10 @@ func TestNoTraceAsksForNoDetails(t *testing.T) {
 // and counts how often the details of a refusal are asked for.
 func tracedSelection(t *testing.T, asked *int, trace *preemption.Trace) func() {
 	t.Helper()
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	node := cluster.Nodes()[0]
 	return func() {
-		prepared, err := onePod{}.Prepare(preemptor, cluster)
+		prepared, err := fixture.OnePod{}.Prepare(preemptor, cluster)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"context"
@@ -13,103 +13,8 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/testkit/world"
+	"example.com/preemption/internal/testkit/fixture"
 )
-
-// onePod is a filter that allows one pod a node; hooks are called first and may
-// fail, panic, or do something else to the decision.
-type onePod struct {
-	prepare func() error
-	begin   func(n *preemption.Node) error
-	add     func(p *preemption.Pod) error
-	remove  func(p *preemption.Pod) error
-	fits    func(n *preemption.Node, pods int) error
-}
-
-func (onePod) Name() string { return "OnePod" }
-
-func (f onePod) Prepare(_ *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
-	if f.prepare != nil {
-		if err := f.prepare(); err != nil {
-			return nil, err
-		}
-	}
-	return preparedOnePod{f, view}, nil
-}
-
-type preparedOnePod struct {
-	onePod
-	view preemption.View
-}
-
-func (f preparedOnePod) Begin(n *preemption.Node) (preemption.DryRun, error) {
-	if f.begin != nil {
-		if err := f.begin(n); err != nil {
-			return nil, err
-		}
-	}
-	return &onePodRun{f.onePod, n, len(f.view.PodsOn(n))}, nil
-}
-
-type onePodRun struct {
-	onePod
-	node *preemption.Node
-	pods int
-}
-
-func (r *onePodRun) Add(p *preemption.Pod, _ *preemption.Node) error {
-	r.pods++
-	if r.add != nil {
-		return r.add(p)
-	}
-	return nil
-}
-
-func (r *onePodRun) Remove(p *preemption.Pod, _ *preemption.Node) error {
-	r.pods--
-	if r.remove != nil {
-		return r.remove(p)
-	}
-	return nil
-}
-
-func (r *onePodRun) Fits() (preemption.Status, error) {
-	if r.fits != nil {
-		if err := r.fits(r.node, r.pods); err != nil {
-			return preemption.Status{}, err
-		}
-	}
-	if r.pods > 0 {
-		return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"node(s) had a pod"}}, nil
-	}
-	return preemption.Status{}, nil
-}
-
-// twoEach has nodes n0 to n2 with two pods each, of priority 1, and a pod
-// nominated to n0 that holds its place. All nodes are equally good.
-func twoEach(t testing.TB) (*preemption.Cluster, *preemption.Pod) {
-	t.Helper()
-	var state preemption.ClusterState
-	for i := range 3 {
-		n := fmt.Sprintf("n%d", i)
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: n})
-		for _, p := range []string{"a", "b"} {
-			state.Pods = append(state.Pods, &preemption.Pod{Namespace: "ns", Name: n + p, UID: n + p, NodeName: n, Priority: 1})
-		}
-	}
-	return newCluster(t, state), &preemption.Pod{Namespace: "ns", Name: "preemptor", Priority: 10}
-}
-
-var errHook = errors.New("hook failed")
-
-func newCluster(t testing.TB, state preemption.ClusterState) *preemption.Cluster {
-	t.Helper()
-	c, err := preemption.NewCluster(state)
-	if err != nil {
-		t.Fatalf("NewCluster: %v", err)
-	}
-	return c
-}
 
 func podNames(pods []*preemption.Pod) []string {
 	var names []string
@@ -124,20 +29,20 @@ func TestStepErrors(t *testing.T) {
 	held := &preemption.Pod{Namespace: "ns", Name: "held", NominatedNode: "n1", Priority: 20}
 	tests := []struct {
 		step, pod string
-		filter    onePod
+		filter    fixture.OnePod
 	}{
-		{"begin", "", onePod{begin: func(n *preemption.Node) error { return failIf(n.Name == "n1") }}},
-		{"test fit", "", onePod{fits: func(n *preemption.Node, pods int) error { return failIf(n.Name == "n1" && pods == 2) }}},
-		{"remove pod", "ns/n1b", onePod{remove: func(p *preemption.Pod) error { return failIf(p.Name == "n1b") }}},
-		{"test fit", "", onePod{fits: func(n *preemption.Node, pods int) error { return failIf(n.Name == "n1" && pods == 0) }}},
-		{"add pod", "ns/n1a", onePod{add: func(p *preemption.Pod) error { return failIf(p.Name == "n1a") }}},
-		{"add nominated pod", "ns/held", onePod{add: func(p *preemption.Pod) error { return failIf(p == held) }}},
-		{"test fit beside nominated pods", "", onePod{fits: func(n *preemption.Node, pods int) error { return failIf(n.Name == "n1" && pods == 3) }}},
-		{"remove nominated pod", "ns/held", onePod{remove: func(p *preemption.Pod) error { return failIf(p == held) }}},
+		{"begin", "", fixture.OnePod{OnBegin: func(n *preemption.Node) error { return fixture.FailIf(n.Name == "n1") }}},
+		{"test fit", "", fixture.OnePod{OnFits: func(n *preemption.Node, pods int) error { return fixture.FailIf(n.Name == "n1" && pods == 2) }}},
+		{"remove pod", "ns/n1b", fixture.OnePod{OnRemove: func(p *preemption.Pod) error { return fixture.FailIf(p.Name == "n1b") }}},
+		{"test fit", "", fixture.OnePod{OnFits: func(n *preemption.Node, pods int) error { return fixture.FailIf(n.Name == "n1" && pods == 0) }}},
+		{"add pod", "ns/n1a", fixture.OnePod{OnAdd: func(p *preemption.Pod) error { return fixture.FailIf(p.Name == "n1a") }}},
+		{"add nominated pod", "ns/held", fixture.OnePod{OnAdd: func(p *preemption.Pod) error { return fixture.FailIf(p == held) }}},
+		{"test fit beside nominated pods", "", fixture.OnePod{OnFits: func(n *preemption.Node, pods int) error { return fixture.FailIf(n.Name == "n1" && pods == 3) }}},
+		{"remove nominated pod", "ns/held", fixture.OnePod{OnRemove: func(p *preemption.Pod) error { return fixture.FailIf(p == held) }}},
 	}
 	for _, test := range tests {
 		for _, workers := range []int{1, 8} {
-			cluster, preemptor := twoEach(t)
+			cluster, preemptor := fixture.TwoEach(t)
 			if strings.Contains(test.step, "nominated") {
 				if err := cluster.Nominate(held, "n1"); err != nil {
 					t.Fatal(err)
@@ -145,11 +50,11 @@ func TestStepErrors(t *testing.T) {
 			}
 			// Only n1 is in question, so that its error is what remains.
 			e := preemption.Evaluator{Filters: []preemption.Filter{test.filter, onlyOn("n1")}, Parallelism: workers}
-			for name, ask := range bothWays(&e) {
+			for name, ask := range fixture.BothWays(&e) {
 				_, err := ask(t.Context(), cluster, preemptor)
 				var step *preemption.StepError
 				var filter *preemption.FilterError
-				if !errors.Is(err, errHook) || !errors.As(err, &step) || !errors.As(err, &filter) {
+				if !errors.Is(err, fixture.ErrHook) || !errors.As(err, &step) || !errors.As(err, &filter) {
 					t.Errorf("%s, %d workers: %s: error %v, want a StepError of a FilterError", name, workers, test.step, err)
 					continue
 				}
@@ -167,13 +72,6 @@ func TestStepErrors(t *testing.T) {
 	}
 }
 
-func failIf(fail bool) error {
-	if fail {
-		return errHook
-	}
-	return nil
-}
-
 // onlyOn refuses all other nodes for good.
 func onlyOn(name string) preemption.Filter {
 	return preemption.FilterFunc(func(_ *preemption.Pod, n *preemption.Node, _ []*preemption.Pod) preemption.Status {
@@ -184,26 +82,12 @@ func onlyOn(name string) preemption.Filter {
 	})
 }
 
-// bothWays are the two ways to ask an evaluator.
-func bothWays(e *preemption.Evaluator) map[string]func(context.Context, *preemption.Cluster, *preemption.Pod) (*preemption.Result, error) {
-	return map[string]func(context.Context, *preemption.Cluster, *preemption.Pod) (*preemption.Result, error){
-		"Preempt": e.Preempt,
-		"Examine": func(ctx context.Context, c *preemption.Cluster, p *preemption.Pod) (*preemption.Result, error) {
-			x, err := e.Examine(ctx, c, p)
-			if err != nil {
-				return nil, err
-			}
-			return &x.Result, nil
-		},
-	}
-}
-
 // What fails on one node does not matter where another is a candidate.
 func TestErrorOnOneNodeIsPassedOver(t *testing.T) {
-	cluster, preemptor := twoEach(t)
-	e := preemption.Evaluator{Filters: []preemption.Filter{onePod{begin: func(n *preemption.Node) error { return failIf(n.Name == "n0") }}}}
+	cluster, preemptor := fixture.TwoEach(t)
+	e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{OnBegin: func(n *preemption.Node) error { return fixture.FailIf(n.Name == "n0") }}}}
 	x, err := e.Examine(t.Context(), cluster, preemptor)
-	if err != nil || x.Node.Name != "n1" || len(x.Victims) != 2 || !errors.Is(x.Nodes[0].Err, errHook) {
+	if err != nil || x.Node.Name != "n1" || len(x.Victims) != 2 || !errors.Is(x.Nodes[0].Err, fixture.ErrHook) {
 		t.Errorf("Examine = %+v, %v; want n1 cleared of two pods and the error reported for n0", x, err)
 	}
 }
@@ -216,12 +100,12 @@ func TestErrorEndsTheEnginesSearch(t *testing.T) {
 		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{preemption.PodCount: 9}})
 	}
 	asked := ""
-	e := preemption.Evaluator{Parallelism: 1, Filters: append(preemption.DefaultFilters(), onePod{begin: func(n *preemption.Node) error {
+	e := preemption.Evaluator{Parallelism: 1, Filters: append(preemption.DefaultFilters(), fixture.OnePod{OnBegin: func(n *preemption.Node) error {
 		asked += n.Name + " "
-		return failIf(n.Name == "n1")
+		return fixture.FailIf(n.Name == "n1")
 	}})}
 	state.Pods = []*preemption.Pod{{Name: "a", NodeName: "n0"}}
-	r, err := e.Preempt(t.Context(), newCluster(t, state), &preemption.Pod{Name: "p", Priority: 1})
+	r, err := e.Preempt(t.Context(), fixture.NewCluster(t, state), &preemption.Pod{Name: "p", Priority: 1})
 	if err != nil || r.Outcome != preemption.OutcomeFits || r.Node.Name != "n2" {
 		t.Fatalf("Preempt = %v, %v; want a fit on n2", r, err)
 	}
@@ -238,7 +122,7 @@ func TestErrorOfANodeStatus(t *testing.T) {
 		refused string // of the other filter
 		fails   bool
 	}{{"n1", true}, {"", false}} {
-		c := newCluster(t, preemption.ClusterState{
+		c := fixture.NewCluster(t, preemption.ClusterState{
 			Nodes: []*preemption.Node{
 				{Name: "n0", Allocatable: preemption.Resources{preemption.CPU: 4, preemption.PodCount: 9}},
 				{Name: "n1", Allocatable: preemption.Resources{preemption.CPU: 4, preemption.PodCount: 9}},
@@ -255,11 +139,11 @@ func TestErrorOfANodeStatus(t *testing.T) {
 			return preemption.Status{}
 		}
 		e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), preemption.NodeFilter("Elsewhere", refuses), failsOn("n0"))}
-		for name, ask := range bothWays(&e) {
+		for name, ask := range fixture.BothWays(&e) {
 			r, err := ask(t.Context(), c, &preemption.Pod{Name: "p", Priority: 10, Requests: full})
 			var step *preemption.StepError
 			switch {
-			case test.fails && (!errors.Is(err, errHook) || !errors.As(err, &step) || step.Node != "n0" || step.Step != "begin"):
+			case test.fails && (!errors.Is(err, fixture.ErrHook) || !errors.As(err, &step) || step.Node != "n0" || step.Step != "begin"):
 				t.Errorf("%s: %v, %v; want the error on n0", name, r, err)
 			case !test.fails && (err != nil || r.Node.Name != "n1"):
 				t.Errorf("%s: %v, %v; want a preemption on n1", name, r, err)
@@ -271,11 +155,11 @@ func TestErrorOfANodeStatus(t *testing.T) {
 // A filter that cannot tell has not refused: the node where the preemptor has room, and is
 // nominated to, is asked again when its turn comes, and says why there is no decision.
 func TestErrorWhereNominated(t *testing.T) {
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n0", Allocatable: preemption.Resources{preemption.PodCount: 9}}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n0", Allocatable: preemption.Resources{preemption.PodCount: 9}}}})
 	e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), failsOn("n0"))}
-	for name, ask := range bothWays(&e) {
+	for name, ask := range fixture.BothWays(&e) {
 		r, err := ask(t.Context(), c, &preemption.Pod{Name: "p", Priority: 10, NominatedNode: "n0"})
-		if !errors.Is(err, errHook) {
+		if !errors.Is(err, fixture.ErrHook) {
 			t.Errorf("%s: %v, %v; want the error on n0", name, r, err)
 		}
 	}
@@ -291,11 +175,11 @@ func (f failsOn) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared,
 }
 
 func (f failsOn) NodeStatus(n *preemption.Node) (preemption.Status, error) {
-	return preemption.Status{}, failIf(n.Name == string(f))
+	return preemption.Status{}, fixture.FailIf(n.Name == string(f))
 }
 
 func (f failsOn) Begin(n *preemption.Node) (preemption.DryRun, error) {
-	return nopRun{}, failIf(n.Name == string(f))
+	return nopRun{}, fixture.FailIf(n.Name == string(f))
 }
 
 // nopRun is a dry run that looks at no pod.
@@ -305,106 +189,19 @@ func (nopRun) Add(*preemption.Pod, *preemption.Node) error    { return nil }
 func (nopRun) Remove(*preemption.Pod, *preemption.Node) error { return nil }
 func (nopRun) Fits() (preemption.Status, error)               { return preemption.Status{}, nil }
 
-// faltering is a filter that answers as another one does, until its calls, and those of its
-// dry runs, fail.
-type faltering struct {
-	preemption.Filter
-	calls *int
-	fails int  // from which of them on; 0: never
-	once  bool // and not again after it
-}
-
-func (f faltering) call() error {
-	*f.calls++
-	return failIf(f.fails > 0 && (*f.calls == f.fails || *f.calls > f.fails && !f.once))
-}
-
-func (f faltering) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
-	prepared, err := f.Filter.Prepare(p, view)
-	return falteringPrepared{f, prepared}, errors.Join(err, f.call())
-}
-
-type falteringPrepared struct {
-	faltering
-	preemption.Prepared
-}
-
-func (f falteringPrepared) Begin(n *preemption.Node) (preemption.DryRun, error) {
-	run, err := f.Prepared.Begin(n)
-	return falteringRun{f.faltering, run}, errors.Join(err, f.call())
-}
-
-type falteringRun struct {
-	faltering
-	preemption.DryRun
-}
-
-func (r falteringRun) Add(p *preemption.Pod, on *preemption.Node) error {
-	return errors.Join(r.DryRun.Add(p, on), r.call())
-}
-
-func (r falteringRun) Remove(p *preemption.Pod, on *preemption.Node) error {
-	return errors.Join(r.DryRun.Remove(p, on), r.call())
-}
-
-func (r falteringRun) Fits() (preemption.Status, error) {
-	status, err := r.DryRun.Fits()
-	return status, errors.Join(err, r.call())
-}
-
-// everyCall is a question that is asked again and again, each time with another call of a
-// filter failing.
-type everyCall struct {
-	what   string
-	filter preemption.Filter
-	once   bool // the calls after it do not fail
-	// ask returns the answer in short, "" for none.
-	ask  func(f faltering) (answer string, err error)
-	want string               // the answer where nothing fails
-	says func(err error) bool // where it failed
-}
-
-// check wants the answer where nothing fails, and else the error alone.
-func (x everyCall) check(t *testing.T) {
-	t.Helper()
-	calls := 0
-	if answer, err := x.ask(faltering{x.filter, &calls, 0, x.once}); err != nil || answer != x.want {
-		t.Fatalf("%s: %s, %v; want %s", x.what, answer, err, x.want)
-	}
-	for fails := 1; ; fails++ {
-		calls = 0
-		answer, err := x.ask(faltering{x.filter, &calls, fails, x.once})
-		if calls < fails {
-			if fails <= 5 {
-				t.Errorf("%s: %d calls in all, want some more", x.what, calls)
-			}
-			return
-		}
-		if answer != "" || !errors.Is(err, errHook) || !x.says(err) {
-			t.Errorf("%s, call %d fails: %s, %v; want the error alone, and where it failed", x.what, fails, answer, err)
-		}
-	}
-}
-
-// ofResources reports whether an error names the filter for resources.
-func ofResources(err error) bool {
-	var filter *preemption.FilterError
-	return errors.As(err, &filter) && filter.Filter == "NodeResourcesFit"
-}
-
 // Whichever call of a filter fails, an answer that there is no other node for is an error,
 // which says what failed and in which filter.
 func TestErrorsOfEveryCall(t *testing.T) {
 	n := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 3, preemption.PodCount: 9}}
 	one := preemption.Resources{preemption.CPU: 1}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{n}, Pods: []*preemption.Pod{
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{n}, Pods: []*preemption.Pod{
 		{Name: "held", UID: "held", NominatedNode: "n", Priority: 50, Requests: preemption.Resources{preemption.CPU: 0}},
 		{Name: "leaving", UID: "leaving", NodeName: "n", Priority: 100, Requests: one, Termination: preemption.TerminatingOther},
 		{Name: "a", UID: "a", NodeName: "n", Priority: 1, Requests: one},
 		{Name: "b", UID: "b", NodeName: "n", Priority: 2, Requests: one},
 	}})
 	p := &preemption.Pod{Name: "p", Priority: 10, Requests: one}
-	with := func(f faltering) preemption.Evaluator {
+	with := func(f fixture.Faltering) preemption.Evaluator {
 		return preemption.Evaluator{Filters: []preemption.Filter{f}}
 	}
 	outcome := func(r *preemption.Result, err error) (string, error) {
@@ -417,20 +214,22 @@ func TestErrorsOfEveryCall(t *testing.T) {
 	// engine and by the functions, FitsAfterTermination with the terminating pods and without.
 	for way, once := range map[string]bool{"Preempt": false, "Examine": true} {
 		for _, victims := range []preemption.VictimPolicy{preemption.VictimsReprieve, preemption.VictimsBest} {
-			ask := func(f faltering) (string, error) {
+			ask := func(f fixture.Faltering) (string, error) {
 				e := with(f)
 				e.Victims = victims
-				return outcome(bothWays(&e)[way](t.Context(), c, p))
+				return outcome(fixture.BothWays(&e)[way](t.Context(), c, p))
 			}
-			everyCall{fmt.Sprint(way, ", ", victims), preemption.NodeResources(), once, ask, "preempt", ofResources}.check(t)
+			fixture.EveryCall{What: fmt.Sprint(way, ", ", victims), Filter: preemption.NodeResources(),
+				Once: once, Ask: ask, Want: "preempt", Says: fixture.OfResources}.Check(t)
 		}
 	}
-	waits := func(f faltering) (string, error) {
+	waits := func(f fixture.Faltering) (string, error) {
 		e := with(f)
 		return outcome(e.FitsAfterTermination(t.Context(), c, p))
 	}
-	everyCall{"FitsAfterTermination", preemption.NodeResources(), false, waits, "waiting", ofResources}.check(t)
-	fits := func(f faltering) (string, error) {
+	fixture.EveryCall{What: "FitsAfterTermination", Filter: preemption.NodeResources(),
+		Once: false, Ask: waits, Want: "waiting", Says: fixture.OfResources}.Check(t)
+	fits := func(f fixture.Faltering) (string, error) {
 		e := with(f)
 		for _, err := range e.Fitting(t.Context(), c, p) {
 			if err != nil {
@@ -439,7 +238,8 @@ func TestErrorsOfEveryCall(t *testing.T) {
 		}
 		return "nowhere", nil
 	}
-	everyCall{"Fitting", preemption.NodeResources(), true, fits, "nowhere", ofResources}.check(t)
+	fixture.EveryCall{What: "Fitting", Filter: preemption.NodeResources(),
+		Once: true, Ask: fits, Want: "nowhere", Says: fixture.OfResources}.Check(t)
 }
 
 // A dry run that fails once, at whichever call, leaves no selection of victims: what it
@@ -471,9 +271,9 @@ func TestErrorsOfADryRun(t *testing.T) {
 		},
 	} {
 		for _, monotone := range []bool{true, false} {
-			ask := func(f faltering) (string, error) {
-				*f.calls = -2 // Prepare and Begin; those of the dry run count from 1
-				prepared, err := f.Prepare(preemptor, oneNode{n, pods})
+			ask := func(f fixture.Faltering) (string, error) {
+				*f.Calls = -2 // Prepare and Begin; those of the dry run count from 1
+				prepared, err := f.Prepare(preemptor, fixture.OneNode{Node: n, Pods: pods})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -487,16 +287,17 @@ func TestErrorsOfADryRun(t *testing.T) {
 				}
 				return fmt.Sprint(s.Status, " ", s.Victims), err
 			}
-			everyCall{fmt.Sprint(name, ", monotone: ", monotone), preemption.PodsFilter("Few", monotone, few), true, ask, "Success [/p2 /p1 /p0]", onTheNode}.check(t)
+			fixture.EveryCall{What: fmt.Sprint(name, ", monotone: ", monotone), Filter: preemption.PodsFilter("Few", monotone, few),
+				Once: true, Ask: ask, Want: "Success [/p2 /p1 /p0]", Says: onTheNode}.Check(t)
 		}
 	}
 }
 
 // Where all nodes fail the errors are joined, in node order.
 func TestErrorsAreJoined(t *testing.T) {
-	cluster, preemptor := twoEach(t)
-	e := preemption.Evaluator{Parallelism: 8, Filters: []preemption.Filter{onePod{begin: func(*preemption.Node) error { return errHook }}}}
-	for name, ask := range bothWays(&e) {
+	cluster, preemptor := fixture.TwoEach(t)
+	e := preemption.Evaluator{Parallelism: 8, Filters: []preemption.Filter{fixture.OnePod{OnBegin: func(*preemption.Node) error { return fixture.ErrHook }}}}
+	for name, ask := range fixture.BothWays(&e) {
 		_, err := ask(t.Context(), cluster, preemptor)
 		if err == nil {
 			t.Fatalf("%s: no error", name)
@@ -506,7 +307,7 @@ func TestErrorsAreJoined(t *testing.T) {
 			t.Fatalf("%s: %d errors, want 3:\n%v", name, len(lines), err)
 		}
 		for i, line := range lines {
-			if !strings.HasPrefix(line, fmt.Sprintf("preemption: node n%d: begin: ", i)) {
+			if !strings.HasPrefix(line, fmt.Sprintf("preemption: node n%d: OnBegin: ", i)) {
 				t.Errorf("%s: error %d is %q", name, i, line)
 			}
 		}
@@ -514,10 +315,10 @@ func TestErrorsAreJoined(t *testing.T) {
 }
 
 func TestPrepareError(t *testing.T) {
-	cluster, preemptor := twoEach(t)
-	e := preemption.Evaluator{Filters: []preemption.Filter{onePod{prepare: func() error { return errHook }}}}
-	for name, ask := range bothWays(&e) {
-		if _, err := ask(t.Context(), cluster, preemptor); !errors.Is(err, errHook) || !strings.Contains(err.Error(), "OnePod") {
+	cluster, preemptor := fixture.TwoEach(t)
+	e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{OnPrepare: func() error { return fixture.ErrHook }}}}
+	for name, ask := range fixture.BothWays(&e) {
+		if _, err := ask(t.Context(), cluster, preemptor); !errors.Is(err, fixture.ErrHook) || !strings.Contains(err.Error(), "OnePod") {
 			t.Errorf("%s: error %v, want the filter's, with its name", name, err)
 		}
 	}
@@ -529,11 +330,11 @@ func TestPanics(t *testing.T) {
 	const oops = "oops"
 	boom := func() { panic(oops) }
 	tests := map[string]preemption.Evaluator{
-		"Prepare":    {Filters: []preemption.Filter{onePod{prepare: func() error { panic(oops) }}}},
-		"Begin":      {Filters: []preemption.Filter{onePod{begin: func(*preemption.Node) error { panic(oops) }}}},
-		"Add":        {Filters: []preemption.Filter{onePod{add: func(*preemption.Pod) error { panic(oops) }}}},
-		"Remove":     {Filters: []preemption.Filter{onePod{remove: func(*preemption.Pod) error { panic(oops) }}}},
-		"Fits":       {Filters: []preemption.Filter{onePod{fits: func(*preemption.Node, int) error { panic(oops) }}}},
+		"Prepare":    {Filters: []preemption.Filter{fixture.OnePod{OnPrepare: func() error { panic(oops) }}}},
+		"Begin":      {Filters: []preemption.Filter{fixture.OnePod{OnBegin: func(*preemption.Node) error { panic(oops) }}}},
+		"Add":        {Filters: []preemption.Filter{fixture.OnePod{OnAdd: func(*preemption.Pod) error { panic(oops) }}}},
+		"Remove":     {Filters: []preemption.Filter{fixture.OnePod{OnRemove: func(*preemption.Pod) error { panic(oops) }}}},
+		"Fits":       {Filters: []preemption.Filter{fixture.OnePod{OnFits: func(*preemption.Node, int) error { panic(oops) }}}},
 		"Eligible":   {Eligible: func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool { boom(); return true }},
 		"Compare":    {Compare: func(_, _ *preemption.Victim) int { boom(); return 0 }},
 		"Orders":     {Orders: []preemption.Order{{Compare: func(_, _ *preemption.Candidate) int { boom(); return 0 }}}},
@@ -548,24 +349,24 @@ func TestPanics(t *testing.T) {
 		for _, workers := range []int{1, 8} {
 			e.Parallelism = workers
 			if e.Filters == nil {
-				e.Filters = []preemption.Filter{onePod{}}
+				e.Filters = []preemption.Filter{fixture.OnePod{}}
 			}
-			for way, ask := range bothWays(&e) {
-				cluster, preemptor := twoEach(t)
+			for way, ask := range fixture.BothWays(&e) {
+				cluster, preemptor := fixture.TwoEach(t)
 				before := runtime.NumGoroutine()
 				if got := recovered(func() { _, _ = ask(t.Context(), cluster, preemptor) }); got != oops {
 					t.Errorf("%s, %s, %d workers: recovered %v, want %q", name, way, workers, got, oops)
 				}
 				waitForGoroutines(t, before)
-				sound := preemption.Evaluator{Filters: []preemption.Filter{onePod{}}}
+				sound := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}}
 				if r, err := sound.Preempt(t.Context(), cluster, preemptor); err != nil || r.Outcome != preemption.OutcomePreempt {
 					t.Errorf("%s: afterwards Preempt = %v, %v", name, r, err)
 				}
 			}
 		}
 	}
-	trace := preemption.Evaluator{Filters: []preemption.Filter{onePod{}}, Trace: &preemption.Trace{Reprieved: func(*preemption.Node, preemption.Step) { boom() }}}
-	cluster, preemptor := twoEach(t)
+	trace := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}, Trace: &preemption.Trace{Reprieved: func(*preemption.Node, preemption.Step) { boom() }}}
+	cluster, preemptor := fixture.TwoEach(t)
 	if got := recovered(func() { _, _ = trace.Examine(t.Context(), cluster, preemptor) }); got != oops {
 		t.Errorf("Trace: recovered %v, want %q", got, oops)
 	}
@@ -608,7 +409,7 @@ func checkCancelled(t *testing.T, workers, after int, way string) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	defer cancel(nil)
 	var calls atomic.Int32
-	e := preemption.Evaluator{Parallelism: workers, Filters: []preemption.Filter{onePod{fits: func(*preemption.Node, int) error {
+	e := preemption.Evaluator{Parallelism: workers, Filters: []preemption.Filter{fixture.OnePod{OnFits: func(*preemption.Node, int) error {
 		if int(calls.Add(1)) == after {
 			cancel(cause)
 		}
@@ -617,9 +418,9 @@ func checkCancelled(t *testing.T, workers, after int, way string) {
 	if after == 0 {
 		cancel(cause)
 	}
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	before := runtime.NumGoroutine()
-	if r, err := bothWays(&e)[way](ctx, cluster, preemptor); !errors.Is(err, cause) {
+	if r, err := fixture.BothWays(&e)[way](ctx, cluster, preemptor); !errors.Is(err, cause) {
 		t.Errorf("%s, %d workers, cancelled after %d calls: %v, error %v, want %v", way, workers, after, r, err, cause)
 	}
 	waitForGoroutines(t, before)
@@ -630,12 +431,12 @@ func checkCancelled(t *testing.T, workers, after int, way string) {
 
 // Where nothing of the caller's is asked, the context still counts.
 func TestCancelledBefore(t *testing.T) {
-	cluster, preemptor := twoEach(t)
+	cluster, preemptor := fixture.TwoEach(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, workers := range []int{1, 8} {
 		e := preemption.Evaluator{Parallelism: workers}
-		for name, ask := range bothWays(&e) {
+		for name, ask := range fixture.BothWays(&e) {
 			if r, err := ask(ctx, cluster, preemptor); !errors.Is(err, context.Canceled) {
 				t.Errorf("%s, %d workers: %v, error %v, want context.Canceled", name, workers, r, err)
 			}
@@ -645,8 +446,8 @@ func TestCancelledBefore(t *testing.T) {
 
 // Bad questions are errors, never panics.
 func TestBadQuestions(t *testing.T) {
-	cluster, preemptor := twoEach(t)
-	empty := newCluster(t, preemption.ClusterState{})
+	cluster, preemptor := fixture.TwoEach(t)
+	empty := fixture.NewCluster(t, preemption.ClusterState{})
 	tests := []struct {
 		name      string
 		evaluator preemption.Evaluator
@@ -665,7 +466,7 @@ func TestBadQuestions(t *testing.T) {
 		{"no sample", preemption.Evaluator{Sampling: &preemption.Sampling{}}, cluster, preemptor, "preemption: sampling: percent and minimum are both zero: want at least one above"},
 	}
 	for _, test := range tests {
-		for name, ask := range bothWays(&test.evaluator) {
+		for name, ask := range fixture.BothWays(&test.evaluator) {
 			if _, err := ask(t.Context(), test.cluster, test.preemptor); err == nil || err.Error() != test.want {
 				t.Errorf("%s: %s: error %v, want %s", test.name, name, err, test.want)
 			}
@@ -680,7 +481,7 @@ func TestBadQuestions(t *testing.T) {
 // namesake there is another pod.
 func TestPodsThatSayTheyAreBound(t *testing.T) {
 	n := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 9}}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{n}, Pods: []*preemption.Pod{
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{n}, Pods: []*preemption.Pod{
 		{Name: "bound", UID: "1", NodeName: "n"}, {Name: "nominated", UID: "2", NominatedNode: "n"},
 	}})
 	for _, test := range []struct {
@@ -691,7 +492,7 @@ func TestPodsThatSayTheyAreBound(t *testing.T) {
 		{"bound", "another", ""}, {"nominated", "2", ""}, {"nominated", "another", ""}, {"unknown", "3", ""},
 	} {
 		p := &preemption.Pod{Name: test.name, UID: test.uid, NodeName: "n"}
-		for name, ask := range bothWays(&preemption.Evaluator{}) {
+		for name, ask := range fixture.BothWays(&preemption.Evaluator{}) {
 			r, err := ask(t.Context(), c, p)
 			switch {
 			case test.want != "" && (err == nil || err.Error() != test.want):
@@ -710,7 +511,7 @@ func TestFirstOfThoseThatFit(t *testing.T) {
 	for i := range nodes {
 		nodes[i].Allocatable = preemption.Resources{preemption.PodCount: 1}
 	}
-	c := newCluster(t, preemption.ClusterState{Nodes: nodes})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: nodes})
 	for first, n := range nodes {
 		for _, rest := range []bool{false, true} { // whether it is known of those behind that they fit
 			e := preemption.Evaluator{Statuses: func(of *preemption.Node) (preemption.Status, bool) {
@@ -760,8 +561,8 @@ type trackedRun struct{ preemption.DryRun }
 // What a caller keeps of a decision does not keep the dry runs it took.
 func TestResultsKeepNoDryRuns(t *testing.T) {
 	for _, way := range []string{"Preempt", "Examine"} {
-		cluster, preemptor := twoEach(t)
-		f := tracked{onePod{}, new(atomic.Int64), new(atomic.Int64)}
+		cluster, preemptor := fixture.TwoEach(t)
+		f := tracked{fixture.OnePod{}, new(atomic.Int64), new(atomic.Int64)}
 		e := preemption.Evaluator{Filters: []preemption.Filter{f}}
 		var kept any
 		var err error
@@ -783,65 +584,6 @@ func TestResultsKeepNoDryRuns(t *testing.T) {
 			t.Errorf("%s: %d of %d dry runs are gone, want all", way, gone, begun)
 		}
 		runtime.KeepAlive(kept)
-	}
-}
-
-// The composable functions go by what the cluster has compiled: requests, the order of
-// importance, and of candidates the best alone. They find what they find by the pods
-// themselves, with every candidate kept, and run filters as often.
-func TestCompiledIsAsRead(t *testing.T) {
-	outcomes := map[preemption.Outcome]int{}
-	for seed := range uint64(400) {
-		w := world.New(world.Seeded(seed, 13))
-		w.Extend = w.OneIn(10)
-		c, err := preemption.NewCluster(w.State(preemption.Release(w.Choose(4))))
-		if err != nil {
-			continue // sums that do not fit, ...
-		}
-		for range 6 {
-			p := w.Preemptor(w.Known(c))
-			for _, e := range slices.Concat(w.Evaluators(), w.Policies()) {
-				read := *e
-				read.Filters, read.Trace = world.ByPods(e.Filters), &preemption.Trace{}
-				x, errRead := read.Examine(t.Context(), c, p)
-				want := &preemption.Result{}
-				if errRead == nil {
-					want = &x.Result
-				}
-				for _, parallelism := range []int{1, 3} {
-					e.Parallelism = parallelism
-					got, err := preemption.PreemptSlow(e, c, p)
-					if a, b := world.Decision(got, err), world.Decision(want, errRead); a != b || err == nil && got.FilterRuns != want.FilterRuns {
-						t.Fatalf("seed %d: %s\n%+v\npreemptor %+v\ncompiled: %s\n    read: %s", seed, world.Describe(c), e, *p, a, b)
-					}
-				}
-				outcomes[want.Outcome]++
-			}
-			w.Change(c)
-		}
-	}
-	if outcomes[preemption.OutcomePreempt] < 1000 {
-		t.Errorf("few decisions preempt: %v", outcomes)
-	}
-}
-
-// A caller's filter is told of the pods that go in their order on the node, and of those put
-// back by importance.
-func TestFiltersAreToldInOrder(t *testing.T) {
-	state := preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}}
-	for i, name := range []string{"low", "high", "middle"} {
-		state.Pods = append(state.Pods, &preemption.Pod{Name: name, NodeName: "n", Priority: []int32{1, 3, 2}[i]})
-	}
-	var told []string
-	note := func(what string) func(*preemption.Pod) error {
-		return func(p *preemption.Pod) error { told = append(told, what+p.Name); return nil }
-	}
-	e := preemption.Evaluator{Filters: []preemption.Filter{onePod{remove: note("-"), add: note("+")}}}
-	if _, err := preemption.PreemptSlow(&e, newCluster(t, state), &preemption.Pod{Name: "preemptor", Priority: 10}); err != nil {
-		t.Fatal(err)
-	}
-	if got, want := fmt.Sprint(told), "[-low -high -middle +high -high +middle -middle +low -low]"; got != want {
-		t.Errorf("told of %s, want %s", got, want)
 	}
 }
 

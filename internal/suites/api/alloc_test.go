@@ -2,13 +2,14 @@
 
 // The race detector allocates on its own.
 
-package preemption_test
+package api_test
 
 import (
 	"testing"
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // What is done thousands of times in a decision allocates nothing.
@@ -69,7 +70,7 @@ func dryRun(t *testing.T, node *preemption.Node, cpu int64, port int32, victims 
 		state.Pods = append(state.Pods, v.Pods...)
 	}
 	preemptor := &preemption.Pod{Name: "preemptor", Requests: preemption.Resources{preemption.CPU: cpu, preemption.Memory: 1 << 30}, HostPorts: []preemption.HostPort{{Port: port}}}
-	prepared, err := preemption.All(preemption.DefaultFilters()...).Prepare(preemptor, newCluster(t, state))
+	prepared, err := preemption.All(preemption.DefaultFilters()...).Prepare(preemptor, fixture.NewCluster(t, state))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"errors"
@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // onNode is a filter of a caller's own whose answer depends on the node alone.
@@ -40,7 +41,7 @@ func TestFilterOfTheNodeAlone(t *testing.T) {
 	var asked []string
 	begun := 0
 	full, has := preemption.Resources{preemption.CPU: 4}, preemption.Resources{preemption.CPU: 4, preemption.PodCount: 9}
-	c := newCluster(t, preemption.ClusterState{
+	c := fixture.NewCluster(t, preemption.ClusterState{
 		Nodes: []*preemption.Node{{Name: "a", Allocatable: has}, {Name: "b", Allocatable: has}},
 		Pods: []*preemption.Pod{
 			{Namespace: "d", Name: "on-a", UID: "u1", NodeName: "a", Requests: full},
@@ -147,7 +148,7 @@ func TestKeptAnswersAreApart(t *testing.T) {
 	node := func(name, rack, gpu string) *preemption.Node {
 		return &preemption.Node{Name: name, Labels: map[string]string{"rack": rack, "gpu": gpu}, Allocatable: preemption.Resources{preemption.PodCount: 1}}
 	}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node("a", "x", "y"), node("b", "y", "x"), node("c", "x", "x")}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node("a", "x", "y"), node("b", "y", "x"), node("c", "x", "x")}})
 	goesTo := func(what string, c *preemption.Cluster, want string) {
 		t.Helper()
 		r, err := evaluator.Preempt(t.Context(), c, &preemption.Pod{Name: "new", Labels: map[string]string{"rack": "x", "gpu": "x"}})
@@ -170,7 +171,7 @@ func TestKeptAnswersAreBounded(t *testing.T) {
 	each := preemption.NodeFilterBy("Each", func(p *preemption.Pod) string { return p.Name },
 		func(string, *preemption.Node) preemption.Status { asked++; return preemption.Status{} })
 	evaluator := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), each)}
-	c := newCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}})
 	for _, x := range []struct{ from, to, asked int }{
 		{0, 1000, 1000}, // all new
 		{0, 1000, 0},    // all kept
@@ -205,7 +206,7 @@ func TestKeptAnswersAtOnce(t *testing.T) {
 	for i := range 100 {
 		nodes = append(nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{preemption.PodCount: 1}})
 	}
-	c := newCluster(t, preemption.ClusterState{Nodes: nodes})
+	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: nodes})
 	for i := range nodes {
 		yes := *nodes[i]
 		yes.Labels = map[string]string{"free": "yes"}

@@ -1,4 +1,4 @@
-package preemption_test
+package api_test
 
 import (
 	"math/rand/v2"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/world"
 )
 
@@ -54,16 +55,12 @@ func (a asked) wrong(what string, got, want any) {
 	a.Fatalf("seed %d: %s: %v, want %v\n%s\npreemptor %+v", a.seed, what, got, want, world.Describe(a.cluster), *a.preemptor)
 }
 
-// decisions has the engine, the functions and an examination decide, and reports whether
+// decisions has the engine and an examination decide, and reports whether
 // they do. The preemptor fits on the nodes that it fits on, and goes to the first of them.
 func (a asked) decisions(outcomes map[preemption.Outcome]int) bool {
 	a.Helper()
 	r, err := a.evaluator.Preempt(a.Context(), a.cluster, a.preemptor)
 	want := world.Decision(r, err)
-	slow, errSlow := preemption.PreemptSlow(a.evaluator, a.cluster, a.preemptor)
-	if got := world.Decision(slow, errSlow); got != want {
-		a.wrong("the functions", got, want)
-	}
 	x, errExamine := a.evaluator.Examine(a.Context(), a.cluster, a.preemptor)
 	if err != nil || errExamine != nil {
 		if err == nil || errExamine == nil || err.Error() != errExamine.Error() {
@@ -149,7 +146,7 @@ func TestAllWaysAgreeOnSearchesThatEnd(t *testing.T) {
 	inexact := 0
 	for seed := range uint64(6) {
 		state, p := world.Hard(rand.New(rand.NewPCG(seed, 33)), false)
-		c := newCluster(t, state)
+		c := fixture.NewCluster(t, state)
 		for _, e := range []*preemption.Evaluator{
 			{Victims: preemption.VictimsBest, Orders: []preemption.Order{preemption.LowestPrioritySum}},
 			{Victims: preemption.VictimsBest, Orders: []preemption.Order{preemption.LowestPrioritySum}, Filters: append(preemption.DefaultFilters(), world.AntiAffinity{})},
@@ -161,7 +158,7 @@ func TestAllWaysAgreeOnSearchesThatEnd(t *testing.T) {
 			}
 
 			// The engine leaves such nodes to the functions, not the decision.
-			if slow, err := preemption.PreemptSlow(e, c, p); err != nil || r.FilterRuns >= slow.FilterRuns && e.Filters == nil {
+			if slow, err := e.Examine(t.Context(), c, p); err != nil || r.FilterRuns >= slow.FilterRuns && e.Filters == nil {
 				t.Errorf("seed %d: filters ran %d times, by the functions %d, %v", seed, r.FilterRuns, slow.FilterRuns, err)
 			}
 		}

@@ -1,9 +1,10 @@
-package preemption_test
+package api_test
 
 import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // A port clashes with the same port and protocol on the same address, where no
@@ -30,7 +31,7 @@ func TestHostPortClashes(t *testing.T) {
 		{port("", "", -1), port("", "", -1), false},
 	}
 	for _, test := range tests {
-		c := newCluster(t, preemption.ClusterState{
+		c := fixture.NewCluster(t, preemption.ClusterState{
 			Nodes: []*preemption.Node{{Name: "n"}},
 			Pods:  []*preemption.Pod{{Name: "holder", NodeName: "n", HostPorts: []preemption.HostPort{test.claim}}},
 		})
