@@ -176,7 +176,7 @@ func (c *NodeCase) noWorse(test *fitTest, s Selection, victims []*Victim, order 
 // spans reports whether a victim has pods on other nodes, where filters that are
 // not built in may look.
 func (c *NodeCase) spans(v *Victim) bool {
-	return slices.ContainsFunc(v.Nodes, func(n *Node) bool { return n != c.Node })
+	return slices.ContainsFunc(v.Nodes, func(n *Node) bool { return !sameNode(n, c.Node) })
 }
 
 // pose states the problem in numbers, given the dry run with all pods in place.
@@ -213,7 +213,7 @@ func (c *NodeCase) pose(p *best.Problem, test *fitTest, victims []*Victim) (numb
 			if over := bearing(cover, x); len(over) > 0 {
 				u.Covers = append(u.Covers, over)
 			}
-			if v.Nodes[i] != c.Node {
+			if !sameNode(v.Nodes[i], c.Node) {
 				continue
 			}
 			for d, of := range dims {

@@ -88,10 +88,10 @@ func (c *Cluster) Release() Release { return c.release }
 func (c *Cluster) Nodes() []*Node { return c.nodes }
 
 // PodsOn returns the pods bound to the node, in the order they were added, nil
-// for a node that is not the cluster's. The slice must not be modified and is
+// if the cluster has no node of that name. The slice must not be modified and is
 // valid until the next update.
 func (c *Cluster) PodsOn(node *Node) []*Pod {
-	if s := c.byName[node.Name]; s != nil && s.node == node {
+	if s := c.byName[node.Name]; s != nil {
 		return s.pods
 	}
 	return nil
@@ -230,7 +230,7 @@ type compiledRequests struct {
 }
 
 func (k *compiledRequests) on(n *Node) (index, pods int) {
-	if s := k.byName[n.Name]; s != nil && s.node == n {
+	if s := k.byName[n.Name]; s != nil {
 		return s.index, len(s.pods)
 	}
 	return -1, 0

@@ -31,9 +31,10 @@ import (
 // The decision may have been made on a [Cluster.Clone], or before some updates.
 // What counts is that the cluster still has what the decision is about: the node,
 // the victims where they were and as terminating as they were, the pods that
-// lose a nomination nominated as they were, the preemptor pending. If not, the
-// error is [ErrStale] and names the first thing that no longer matches, and
-// nothing has changed. Whether the decision would be made again is not asked.
+// lose a nomination nominated as they were, the preemptor pending. Elastic groups
+// must still keep their minimum and, after a decision with [BudgetsRespected], PDBs must still
+// allow the evictions. If not, the error is [ErrStale] and names the first thing that no longer
+// matches, and nothing has changed. Whether the decision would be made again is not asked.
 //
 // A result that the library has not made may lack a preemptor, a node or a victim's
 // nodes, which is an error too.
@@ -54,6 +55,7 @@ func (c *Cluster) Commit(r *Result) error {
 		m.forget(r.Preemptor)
 	}
 	m.evict(r.Victims)
+	m.checkProtections(r.Budgets)
 	m.clear(r.ClearNominations, r.Node)
 	return m.apply()
 }
@@ -78,6 +80,7 @@ func (c *Cluster) CommitGroup(r *GangResult) error {
 		}
 	}
 	m.evict(r.Victims)
+	m.checkProtections(r.Budgets)
 	m.clear(r.ClearNominations, nodes...)
 	return m.apply()
 }
@@ -249,6 +252,40 @@ func (m *commitment) evict(victims []*Victim) {
 	}
 }
 
+// checkProtections refuses victims that were legal when the decision was made, and are not since
+// other pods have left.
+func (m *commitment) checkProtections(policy BudgetPolicy) {
+	c := m.cluster
+	charged := make(map[*budgetEntry]int32)
+	checked := make(map[*groupUnit]bool)
+	for _, id := range m.victims {
+		e := c.pods.at(id)
+		for _, b := range c.covers.budgets(e.cover) {
+			charged[b]++
+			if policy == BudgetsRespected && charged[b] > b.budget.Allowed {
+				m.refuse(stepEvict, e.pod, e.pod.NodeName, fmt.Errorf("%w: PDB %s no longer allows it", ErrStale, b.budget))
+			}
+		}
+		if u := c.unitOf[id]; u != nil && !checked[u] {
+			checked[u] = true
+			if kept := m.kept(u); 0 < kept && kept < c.minimumOf(u) {
+				m.refuse(stepEvict, e.pod, e.pod.NodeName, fmt.Errorf("%w: group %s would be left below its minimum", ErrStale, u.key.objectKey))
+			}
+		}
+	}
+}
+
+// kept counts the pods of a unit that keep running.
+func (m *commitment) kept(u *groupUnit) int {
+	n := 0
+	for _, id := range u.members {
+		if !m.evicted[id] && m.cluster.pods.at(id).pod.Termination == NotTerminating {
+			n++
+		}
+	}
+	return n
+}
+
 // apply makes the changes, unless something speaks against them. None of them can
 // fail by then.
 func (m *commitment) apply() error {
@@ -257,7 +294,9 @@ func (m *commitment) apply() error {
 	}
 	c := m.cluster
 	for _, id := range m.cleared {
-		must(c.replace(id, c.pods.at(id).pod, ""))
+		if c.nominations[id] != "" {
+			must(c.replace(id, c.pods.at(id).pod, ""))
+		}
 	}
 	c.charge(m.victims)
 	c.terminate(m.victims)

@@ -159,7 +159,7 @@ func (l *loading) enterPod(p *Pod, key index.Key) error {
 	}
 
 	// Nothing speaks against it.
-	e := podEntry{pod: p, home: none, cover: noCover}
+	e := newPodEntry(p)
 	if bound != nil {
 		e.home = bound.number
 	}

@@ -50,6 +50,9 @@ func (c *Cluster) arrivalOf(p *Pod, nominated string) arrival {
 // its node, or nominated to the same node, keeps its place there. A change of
 // node name binds or moves it. What Nominate said of a pending pod holds until
 // the pod's own NominatedNode changes.
+//
+// Pass a changed copy. Of changes to the cluster's own pod, one of its node takes effect and one of
+// its priority, requests or cost is an error. Others go unnoticed and give wrong answers.
 func (c *Cluster) UpdatePod(p *Pod) error {
 	if err := validatePod(p); err != nil {
 		return err
@@ -104,15 +107,24 @@ const last = -1
 
 // replace puts p in the place of the pod with that number, or changes nothing.
 func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
-	old, oldNominated := c.pods.at(id).pod, c.nominations[id]
+	old, oldNode, oldNominated := c.pods.at(id).pod, c.nodeNameOf(id), c.nominations[id]
+	same := interchangeable(old, p)
+	if same && c.modified(id) {
+		return fmt.Errorf("preemption: pod %s: it was modified after the cluster got it: undo that, and pass a changed copy (Pod.Clone)", p)
+	}
 	place := last
-	if old.NodeName == p.NodeName && oldNominated == nominatedTo(p, nominated) {
-		list := *c.residents(old, oldNominated)
+	if oldNode == p.NodeName && oldNominated == nominatedTo(p, nominated) {
+		list := *c.residents(p, oldNominated)
 		place = slices.Index(list, old)
-		if interchangeable(old, p) {
+		if same {
 			c.swap(id, p, list, place)
 			return nil
 		}
+	}
+	if old.NodeName != oldNode { // modified in place: restoring it takes a copy
+		unmoved := *old
+		unmoved.NodeName = oldNode
+		old = &unmoved
 	}
 	was := c.moveOut(id)
 	if err := c.moveIn(id, c.arrivalOf(p, nominated), place); err != nil {
@@ -128,7 +140,7 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 // interchangeable reports whether two versions of a pod are the same to all that
 // is compiled. Most updates are of this kind: only the status changed.
 func interchangeable(a, b *Pod) bool {
-	return a.UID == b.UID && a.Priority == b.Priority && a.Start.Equal(b.Start) && a.Group == b.Group && a.Queue == b.Queue &&
+	return a.UID == b.UID && a.Priority == b.Priority && a.Cost == b.Cost && a.Start.Equal(b.Start) && a.Group == b.Group && a.Queue == b.Queue &&
 		maps.Equal(a.Requests, b.Requests) && maps.Equal(a.Labels, b.Labels) && slices.Equal(a.HostPorts, b.HostPorts) &&
 		a.Constraints.equal(b.Constraints)
 }
@@ -192,7 +204,7 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 	}
 
 	// It comes, and the engine is told.
-	*c.pods.at(id) = podEntry{pod: p, home: none, cover: noCover}
+	*c.pods.at(id) = newPodEntry(p)
 	switch {
 	case p.NodeName != "":
 		c.pods.at(id).home = home.number
@@ -282,6 +294,12 @@ type podEntry struct {
 	pod   *Pod  // nil: the entry is not in use
 	home  int32 // the number of the node it is bound to, none: pending
 	cover int32 // the set of budgets over a bound pod, noCover for none
+	// fingerprint is of the pod as it came, to notice a caller who modifies it.
+	fingerprint uint64
+}
+
+func newPodEntry(p *Pod) podEntry {
+	return podEntry{pod: p, home: none, cover: noCover, fingerprint: fingerprint(p)}
 }
 
 // none is the number of no pod and of no node.

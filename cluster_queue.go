@@ -234,3 +234,13 @@ func validatePodGroup(g *PodGroup) error {
 	}
 	return validateGroup("pod group", g.Name)
 }
+
+// minimumOf returns the MinCount of a unit that is an elastic group, zero for any other.
+func (c *Cluster) minimumOf(u *groupUnit) int {
+	if c.elasticGroups > 0 && u.key.kind == KindPodGroup {
+		if g := c.groups.pod[u.key.objectKey]; g.elastic() {
+			return g.MinCount
+		}
+	}
+	return 0
+}

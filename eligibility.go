@@ -39,11 +39,13 @@ func PriorityGap(atLeast int32) func(*Pod, *Victim, *Node) bool {
 }
 
 // SpareSelected returns an Eligible that spares victims with a pod that the
-// selector matches. A nil or invalid selector matches none.
+// selector matches. A nil selector matches none. An invalid one spares every victim, since it is
+// not known what it was meant to protect: check it with [Selector.Validate] first.
 func SpareSelected(s *Selector) func(*Pod, *Victim, *Node) bool {
+	invalid := s.Validate() != nil
 	return func(_ *Pod, v *Victim, _ *Node) bool {
 		for _, p := range v.Pods {
-			if s.Matches(p.Labels) {
+			if invalid || s.Matches(p.Labels) {
 				return false
 			}
 		}

@@ -77,6 +77,17 @@ const (
 	ReasonNoCandidate = "no candidate node for preemption"
 )
 
+// validatePreemption is validate with the settings that only the choice of victims reads.
+func (e *Evaluator) validatePreemption(c *Cluster, preemptor *Pod) error {
+	if err := e.validate(c, preemptor); err != nil {
+		return err
+	}
+	if err := errors.Join(e.Victims.validate(), e.Budgets.validate()); err != nil {
+		return fmt.Errorf("preemption: pod %s: %w", preemptor, err)
+	}
+	return nil
+}
+
 func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {
 	if err := c.validatePending(preemptor); err != nil {
 		return err

@@ -64,14 +64,14 @@ type funcRun struct {
 }
 
 func (r *funcRun) Add(p *Pod, on *Node) error {
-	if on == r.node {
+	if sameNode(on, r.node) {
 		r.pods = append(r.pods, p)
 	}
 	return nil
 }
 
 func (r *funcRun) Remove(p *Pod, on *Node) error {
-	if on != r.node {
+	if !sameNode(on, r.node) {
 		return nil
 	}
 

@@ -63,7 +63,7 @@ func (r *portsRun) claim(p *Pod) {
 }
 
 func (r *portsRun) Add(p *Pod, on *Node) error {
-	if on == r.node {
+	if sameNode(on, r.node) {
 		r.here.come(p)
 		r.claim(p)
 	}
@@ -71,7 +71,7 @@ func (r *portsRun) Add(p *Pod, on *Node) error {
 }
 
 func (r *portsRun) Remove(p *Pod, on *Node) error {
-	if on == r.node {
+	if sameNode(on, r.node) {
 		if _, there := r.here.leave(p); !there {
 			return errNotOnNode
 		}

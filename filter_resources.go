@@ -182,7 +182,7 @@ func (r *resourcesRun) finish() {
 }
 
 func (r *resourcesRun) Add(p *Pod, on *Node) error {
-	if on != r.node {
+	if !sameNode(on, r.node) {
 		return nil
 	}
 	rows := r.pods()
@@ -215,7 +215,7 @@ func (r *resourcesRun) take(row int) error {
 }
 
 func (r *resourcesRun) Remove(p *Pod, on *Node) error {
-	if on != r.node {
+	if !sameNode(on, r.node) {
 		return nil
 	}
 	row, there := r.pods().here.leave(p)

@@ -107,11 +107,14 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	if err := g.validate(c); err != nil {
 		return nil, err
 	}
+	if err := e.Budgets.validate(); err != nil {
+		return nil, fmt.Errorf("preemption: gang %s: %w", g, err)
+	}
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
 	result := func(o Outcome, reason string) *GangResult {
-		r := &GangResult{Gang: g, Release: c.Release(), Outcome: o, Reason: reason}
+		r := &GangResult{Gang: g, Release: c.Release(), Outcome: o, Reason: reason, Budgets: e.Budgets}
 		for _, m := range g.Members {
 			r.Assignments = append(r.Assignments, Assignment{Pod: m})
 		}

@@ -24,6 +24,8 @@ type GangResult struct {
 	Victims []*Victim
 	// Violations counts the pods among them whose eviction violates a budget.
 	Violations int
+	// Budgets is the policy that the decision was made under. [Cluster.CommitGroup] keeps to it.
+	Budgets BudgetPolicy
 	// Borrowings says which of the victims' queues were over which guarantee, by how much.
 	Borrowings []Borrowing
 	// Delete are the pods of the victims still to delete, Terminating those that are

@@ -76,3 +76,8 @@ func tolerated(tolerations []Toleration, taint Taint) bool {
 	}
 	return false
 }
+
+// sameNode reports whether two nodes are one, or copies of one.
+func sameNode(a, b *Node) bool {
+	return a == b || a != nil && b != nil && a.Name != "" && a.Name == b.Name
+}

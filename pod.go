@@ -39,6 +39,10 @@ type Pod struct {
 	// gang all name the same.
 	Queue string
 
+	// Cost is what evicting the pod loses, in the caller's unit: GPUs, say, or GPU hours since the
+	// last checkpoint. It counts for [LowestCost] and [BestPlacement]. A negative cost is an error.
+	Cost int64
+
 	UID          string // tells incarnations apart; the last tie-break of importance
 	HostPorts    []HostPort
 	NodeSelector map[string]string
@@ -201,6 +205,9 @@ func (r Resources) usual() bool {
 func validatePodNames(p *Pod) error {
 	if p.Name == "" {
 		return errors.New("preemption: pod without a name")
+	}
+	if p.Cost < 0 {
+		return fmt.Errorf("preemption: pod %s: its cost is %d: want zero or more", p, p.Cost)
 	}
 	if p.Constraints == nil {
 		return nil

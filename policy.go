@@ -31,6 +31,13 @@ func (p VictimPolicy) String() string {
 	return "reprieve"
 }
 
+func (p VictimPolicy) validate() error {
+	if p > VictimsBest {
+		return fmt.Errorf("unknown victim policy %d: want VictimsReprieve or VictimsBest", uint8(p))
+	}
+	return nil
+}
+
 // A BudgetPolicy says what disruption budgets mean to a decision.
 type BudgetPolicy uint8
 
@@ -45,6 +52,10 @@ const (
 	// BudgetsRespected evicts nothing that would violate a budget; see
 	// [SelectVictimsOnNode]. Where that rules a node out its status says which
 	// budgets did.
+	//
+	// It is only as good as the PDBs in the cluster. Their status lags behind evictions, so a
+	// scheduler that copies it breaks PDBs in a burst: set KeepBudgets on the Tracker of the module
+	// kube, or keep what [Cluster.Commit] has charged until the status has caught up.
 	BudgetsRespected
 )
 
@@ -57,6 +68,13 @@ func (p BudgetPolicy) String() string {
 		return "respected"
 	}
 	return "as-upstream"
+}
+
+func (p BudgetPolicy) validate() error {
+	if p > BudgetsRespected {
+		return fmt.Errorf("unknown PDB policy %d: want BudgetsAsUpstream, BudgetsExact or BudgetsRespected", uint8(p))
+	}
+	return nil
 }
 
 // ReasonProtectedBy begins the reason that a node is refused with because a budget

@@ -31,7 +31,7 @@ import (
 // failed; what failed on a node where others are candidates is passed over, as
 // upstream.
 func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, error) {
-	if err := e.validate(c, preemptor); err != nil {
+	if err := e.validatePreemption(c, preemptor); err != nil {
 		return nil, err
 	}
 	if ctx.Err() != nil {
@@ -44,6 +44,7 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 			return nil, err
 		}
 	}
+	r.Budgets = e.Budgets
 	return r, e.contrast(ctx, c, preemptor, r)
 }
 
@@ -67,7 +68,7 @@ func (e *Evaluator) ordersIn(c *Cluster, preemptor *Pod) []Order {
 // every node, every candidate, what was put back and why not, what decided. It
 // costs a dry run a potential node.
 func (e *Evaluator) Examine(ctx context.Context, c *Cluster, preemptor *Pod) (*Examination, error) {
-	if err := e.validate(c, preemptor); err != nil {
+	if err := e.validatePreemption(c, preemptor); err != nil {
 		return nil, err
 	}
 	x, err := e.evaluate(ctx, c, preemptor, true)
@@ -75,6 +76,7 @@ func (e *Evaluator) Examine(ctx context.Context, c *Cluster, preemptor *Pod) (*E
 		return nil, err
 	}
 	e.settleBest(ctx, c, x)
+	x.Budgets = e.Budgets
 	x.replay(e.Trace)
 	return x, e.contrast(ctx, c, preemptor, &x.Result)
 }

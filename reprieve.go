@@ -116,6 +116,9 @@ func (c *NodeCase) validate() error {
 	if c.coverage != nil {
 		return nil
 	}
+	if err := c.BudgetPolicy.validate(); err != nil {
+		return c.badVictim(nil, err)
+	}
 	for i, v := range c.Victims {
 		if len(v.Pods) == 0 || len(v.Pods) != len(v.Nodes) {
 			return c.badVictim(nil, fmt.Errorf("victim %d has %d pods on %d nodes", i, len(v.Pods), len(v.Nodes)))

@@ -25,6 +25,8 @@ type Result struct {
 	Victims []*Victim
 	// Violations counts the pods among them whose eviction violates a budget.
 	Violations int
+	// Budgets is the policy that the decision was made under. [Cluster.Commit] keeps to it.
+	Budgets BudgetPolicy
 	// Borrowings says which of the victims' queues were over which guarantee, by how much.
 	Borrowings []Borrowing
 	// Exact says that with [VictimsBest] no node and no set of victims is better by

@@ -277,16 +277,6 @@ func (t *tenancy) appendUnit(list []*eviction, u *groupUnit) []*eviction {
 	return list
 }
 
-// minimumOf returns the MinCount of a unit that is an elastic group, zero for any other.
-func (c *Cluster) minimumOf(u *groupUnit) int {
-	if c.elasticGroups > 0 && u.key.kind == KindPodGroup {
-		if g := c.groups.pod[u.key.objectKey]; g.elastic() {
-			return g.MinCount
-		}
-	}
-	return 0
-}
-
 // evictionsOf returns the ways in which a unit may lose pods. A composite group with pods in several
 // queues has none.
 func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {

@@ -29,5 +29,9 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	if result.Outcome != preemption.OutcomePreempt { // it fits already, has to wait, or nothing helps
+		fmt.Println(result.Outcome)
+		return
+	}
 	fmt.Println(result.Outcome, "on", result.Node.Name, "by deleting", result.Delete)
 }

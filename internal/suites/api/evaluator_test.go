@@ -307,7 +307,7 @@ func TestErrorsAreJoined(t *testing.T) {
 			t.Fatalf("%s: %d errors, want 3:\n%v", name, len(lines), err)
 		}
 		for i, line := range lines {
-			if !strings.HasPrefix(line, fmt.Sprintf("preemption: node n%d: OnBegin: ", i)) {
+			if !strings.HasPrefix(line, fmt.Sprintf("preemption: node n%d: begin: ", i)) {
 				t.Errorf("%s: error %d is %q", name, i, line)
 			}
 		}
