@@ -21,6 +21,10 @@ type ClusterState struct {
 	Namespaces []*Namespace
 	// Queues are the tenants, in any order. With none, priority alone decides who may be evicted.
 	Queues []*Queue
+	// CustomGroups says that the pod groups are the caller's, not the API server's. Atomic and
+	// elastic victims and [Evaluator.PreemptGroup] then follow the newest rules in any release,
+	// while filters and PDBs still follow Release.
+	CustomGroups bool
 }
 
 // A Cluster is the state that decisions are made on, compiled under the rules of
@@ -82,6 +86,9 @@ type nodeSlot struct {
 
 // Release returns the release under whose rules the cluster was compiled.
 func (c *Cluster) Release() Release { return c.release }
+
+// groupRelease returns the release whose rules groups and gangs follow.
+func (c *Cluster) groupRelease() Release { return c.release.forGroups(c.groups) }
 
 // Nodes returns the nodes in order. The slice must not be modified and is valid
 // until the next update.

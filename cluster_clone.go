@@ -25,6 +25,7 @@ func (c *Cluster) State() ClusterState {
 		CompositePodGroups: sortedValues(c.groups.composite),
 		DisruptionBudgets:  c.DisruptionBudgets(),
 		Queues:             slices.Clone(c.queues.list),
+		CustomGroups:       c.groups.custom,
 		Namespaces:         c.namespacesByName(),
 	}
 	for _, s := range c.slots {
@@ -83,7 +84,7 @@ func (c *Cluster) Clone() *Cluster {
 		nominated:   make(map[string][]*Pod, len(c.nominated)),
 		nominations: maps.Clone(c.nominations),
 		nominees:    maps.Clone(c.nominees),
-		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite)},
+		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite), c.groups.custom},
 		namespaces:  maps.Clone(c.namespaces),
 	}
 	c.topology.cloneTo(&k.topology)

@@ -318,7 +318,7 @@ func (c *Cluster) ranking() func(*Pod) int32 {
 	var last *Pod
 	var m membership
 	return func(p *Pod) int32 {
-		if !c.release.rules().membersRankAsGroup {
+		if !c.groupRelease().rules().membersRankAsGroup {
 			return p.Priority
 		}
 		if last == nil || last.Group != p.Group {

@@ -68,6 +68,7 @@ func (c *Cluster) makeRoom(state ClusterState) {
 	c.nominations = make(map[int32]string)
 	c.nominees = make(map[string]int)
 	c.groups = NewGroups(nil, nil)
+	c.groups.custom = state.CustomGroups
 	c.units = make(map[groupKey]*groupUnit)
 	c.unitOf = make(map[int32]*groupUnit)
 	c.inGroup = make(map[objectKey][]int32)

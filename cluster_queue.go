@@ -21,7 +21,7 @@ type queueState struct {
 
 // hasTenants reports whether decisions follow the rules between tenants.
 func (c *Cluster) hasTenants() bool {
-	return len(c.queues.list) > 0 || c.elasticGroups > 0 && c.release.rules().groupsAreAtomic
+	return len(c.queues.list) > 0 || c.elasticGroups > 0 && c.groupRelease().rules().groupsAreAtomic
 }
 
 // Queues returns the queues in the order in which they were added. The slice must not be modified

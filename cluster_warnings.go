@@ -35,12 +35,16 @@ const (
 	// WarnLostNomination: a pod is nominated to a node that is not there. The
 	// nomination counts once the node comes.
 	WarnLostNomination
+	// WarnIgnoredGroupSetting: a group's DisruptAll has no effect in the cluster's release, or its
+	// MinCount has none without DisruptAll.
+	WarnIgnoredGroupSetting
 )
 
 // Warnings lists what is wrong with the cluster without being an error: one
 // warning a problem, nodes first in their order, then pod groups by the
 // namespace and name of the group at fault, then budgets in their order, then
-// nominations by the name of the node. It costs O(nodes + pods + budgets).
+// nominations by the name of the node, then the settings of groups. It costs
+// O(nodes + pods + groups + budgets).
 func (c *Cluster) Warnings() []Warning {
 	var warnings []Warning
 	for _, n := range c.nodes {
@@ -64,6 +68,32 @@ func (c *Cluster) Warnings() []Warning {
 			warnings = append(warnings, Warning{WarnLostNomination, "pod " + p.String(),
 				"it is nominated to node " + node + ", which is unknown; the nomination counts once the node comes"})
 		}
+	}
+	return slices.Concat(warnings, c.groupWarnings())
+}
+
+// groupWarnings finds the settings of groups that have no effect.
+func (c *Cluster) groupWarnings() []Warning {
+	if c.groups == nil {
+		return nil
+	}
+	var warnings []Warning
+	check := func(kind VictimKind, g *PodGroup) {
+		object := groupKey{kind, objectKey{g.Namespace, g.Name}}.String()
+		switch {
+		case g.DisruptionMode == DisruptAll && !c.groupRelease().rules().groupsAreAtomic:
+			warnings = append(warnings, Warning{WarnIgnoredGroupSetting, object,
+				fmt.Sprintf("release %s ignores DisruptAll, so its pods are evicted one by one: set ClusterState.CustomGroups", c.release)})
+		case g.DisruptionMode != DisruptAll && g.MinCount > 0:
+			warnings = append(warnings, Warning{WarnIgnoredGroupSetting, object,
+				"MinCount has no effect without DisruptAll, so any of its pods may be evicted: set DisruptAll"})
+		}
+	}
+	for _, g := range sortedValues(c.groups.pod) {
+		check(KindPodGroup, g)
+	}
+	for _, g := range sortedValues(c.groups.composite) {
+		check(KindCompositePodGroup, (*PodGroup)(g))
 	}
 	return warnings
 }

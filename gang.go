@@ -68,10 +68,10 @@ const (
 	ReasonNoGangVictims = "No preemption victims found for incoming preemptor"
 )
 
-// ErrGangRelease is returned for a gang in a cluster of release 1.36. That
-// kube-scheduler scheduled the whole gang anew for every victim it tried to put
-// back, which this package does not do. Build the cluster by a later release.
-var ErrGangRelease = errors.New("the way in which kube-scheduler 1.36 preempts for groups is not modelled; use release 1.37 or later")
+// ErrGangRelease is returned for a gang in a cluster of a release before 1.37, unless it has
+// [ClusterState.CustomGroups]. Up to 1.35 kube-scheduler does not preempt for groups, and 1.36
+// schedules the whole gang again for every reprieve, which this package does not model.
+var ErrGangRelease = errors.New("preemption for groups is modelled from release 1.37 on; for gangs of a custom scheduler set ClusterState.CustomGroups")
 
 // PreemptGroup decides what to evict for a gang:
 //
@@ -99,9 +99,9 @@ var ErrGangRelease = errors.New("the way in which kube-scheduler 1.36 preempts f
 // The cluster is left unchanged. An error means that there is no decision.
 //
 // It corresponds to PodGroupEvaluator.Preempt of kube-scheduler 1.37 and later. For
-// clusters of release 1.36 it returns [ErrGangRelease].
+// earlier releases see [ErrGangRelease].
 func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, planner Planner) (*GangResult, error) {
-	if !c.Release().rules().gangs {
+	if !c.groupRelease().rules().gangs {
 		return nil, fmt.Errorf("preemption: gang %s: release %s: %w", g, c.Release(), ErrGangRelease)
 	}
 	if err := g.validate(c); err != nil {
@@ -114,7 +114,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		return nil, context.Cause(ctx)
 	}
 	result := func(o Outcome, reason string) *GangResult {
-		r := &GangResult{Gang: g, Release: c.Release(), Outcome: o, Reason: reason, Budgets: e.Budgets}
+		r := &GangResult{Gang: g, Release: c.groupRelease(), Outcome: o, Reason: reason, Budgets: e.Budgets}
 		for _, m := range g.Members {
 			r.Assignments = append(r.Assignments, Assignment{Pod: m})
 		}
@@ -151,7 +151,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	}
 
 	// Whether anything may be evicted.
-	rules := c.Release().rules()
+	rules := c.groupRelease().rules()
 	switch {
 	case (g.mayPreempt() || rules.gangsWaitFirst) && len(q.leaving()) > 0:
 		r := result(OutcomeWaiting, ReasonOngoing)

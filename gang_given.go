@@ -211,7 +211,7 @@ func reprieveFor(q *gangQuery, p *gangPlan, t trial, victims []*Victim, concerne
 	if q.Budgets == BudgetsExact {
 		p.violations = countViolations(p.victims, q.cluster.coverage(p.victims))
 	}
-	if q.cluster.Release().rules().gangVictimsAsTried {
+	if q.cluster.groupRelease().rules().gangVictimsAsTried {
 		p.victims = slices.Concat(evicted.violating, evicted.others)
 	}
 	return err

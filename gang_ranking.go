@@ -36,7 +36,7 @@ func (v *gangView) unconfined() View {
 // rankNodes ranks the nodes by the pods that are gone from them, as kube-scheduler
 // does since 1.38; nil before, and where none is gone.
 func (v *gangView) rankNodes() *ranking {
-	if !v.reduced || !v.Release().rules().gangsRankNodes {
+	if !v.reduced || !v.groupRelease().rules().gangsRankNodes {
 		return nil
 	}
 	r := &ranking{units: v.engine.units, indices: v.q.domain.indices}

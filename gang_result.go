@@ -12,7 +12,7 @@ import (
 // A GangResult is a decision for a gang. Nothing has been done yet.
 type GangResult struct {
 	Gang    *Gang
-	Release Release
+	Release Release // whose rules for gangs were followed
 	Outcome Outcome
 	// Reason says why not; Code whether evictions could have helped.
 	Reason string
@@ -249,7 +249,7 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 			}
 		}
 	}
-	if !c.Release().rules().gangsClearNominations {
+	if !c.groupRelease().rules().gangsClearNominations {
 		return
 	}
 	for _, n := range r.nodesUsed() {

@@ -49,6 +49,15 @@ const maxGroupLevels = 4
 type Groups struct {
 	pod       map[objectKey]*PodGroup
 	composite map[objectKey]*CompositePodGroup
+	custom    bool // see [ClusterState.CustomGroups]
+}
+
+// forGroups returns the release whose rules these groups, and gangs among them, follow.
+func (r Release) forGroups(g *Groups) Release {
+	if g != nil && g.custom {
+		return ReleaseNewest
+	}
+	return r
 }
 
 // objectKey identifies a namespaced object of one kind.
@@ -59,7 +68,7 @@ func (k objectKey) String() string { return k.namespace + "/" + k.name }
 // NewGroups indexes the groups. A later group of the same kind and name takes
 // the place of an earlier one; [NewCluster] rejects such input.
 func NewGroups(groups []*PodGroup, composites []*CompositePodGroup) *Groups {
-	g := &Groups{make(map[objectKey]*PodGroup, len(groups)), make(map[objectKey]*CompositePodGroup, len(composites))}
+	g := &Groups{pod: make(map[objectKey]*PodGroup, len(groups)), composite: make(map[objectKey]*CompositePodGroup, len(composites))}
 	for _, x := range groups {
 		g.pod[objectKey{x.Namespace, x.Name}] = x
 	}
@@ -88,7 +97,7 @@ type groupKey struct {
 // at one already seen, or after four levels; problem then says which, and what
 // was found below still holds.
 func (r Release) membership(p *Pod, groups *Groups) (m membership, problem string) {
-	m = membership{kind: KindPod, priority: p.Priority}
+	m, r = membership{kind: KindPod, priority: p.Priority}, r.forGroups(groups)
 	if p.Group == "" || !r.rules().groupsAreAtomic {
 		return m, ""
 	}

@@ -59,7 +59,7 @@ func (r Release) PodVictim(p *Pod, on *Node, groups *Groups) *Victim {
 	v := NewPodVictim(p, on)
 	m, _ := r.membership(p, groups)
 	v.Priority = m.priority
-	if r.rules().membersRankAsGroup && p.Group != "" {
+	if r.forGroups(groups).rules().membersRankAsGroup && p.Group != "" {
 		v.Kind = KindPodGroup
 	}
 	return v

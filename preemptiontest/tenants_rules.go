@@ -34,7 +34,9 @@ type podSet map[*preemption.Pod]bool
 
 func hasTenants(c *preemption.Cluster) bool {
 	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
-	return len(c.Queues()) > 0 || !c.Release().Before(preemption.Release137) && slices.ContainsFunc(c.State().PodGroups, elastic)
+	state := c.State()
+	hasGroups := state.CustomGroups || !c.Release().Before(preemption.Release137)
+	return len(state.Queues) > 0 || hasGroups && slices.ContainsFunc(state.PodGroups, elastic)
 }
 
 func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Gang) *tenants {
