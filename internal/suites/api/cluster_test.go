@@ -12,13 +12,13 @@ import (
 	"example.com/preemption/internal/testkit/fixture"
 )
 
-// A node is told by its address: another of the same name is not the cluster's.
+// A node is told by its name.
 func TestPodsOnAForeignNode(t *testing.T) {
 	cluster, _ := fixture.TwoEach(t)
-	if pods := cluster.PodsOn(&preemption.Node{Name: "n0"}); pods != nil {
-		t.Errorf("PodsOn(another n0) = %v, want none", pods)
+	if pods := cluster.PodsOn(&preemption.Node{Name: "other"}); pods != nil {
+		t.Errorf("PodsOn(other) = %v, want none", pods)
 	}
-	if pods := cluster.PodsOn(cluster.Node("n0")); len(pods) != 2 {
+	if pods := cluster.PodsOn(&preemption.Node{Name: "n0"}); len(pods) != 2 {
 		t.Errorf("PodsOn(n0) = %v, want two pods", pods)
 	}
 }

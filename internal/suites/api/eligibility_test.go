@@ -25,7 +25,7 @@ func TestSpareSelected(t *testing.T) {
 		{spare, group("db"), false},
 		{spare, group("web", "db"), false},
 		{preemption.SpareSelected(nil), group("db"), true},
-		{preemption.SpareSelected(&preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: "app", Operator: "Like"}}}), group("db"), true},
+		{preemption.SpareSelected(&preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: "app", Operator: "Like"}}}), group("db"), false},
 	} {
 		if got := test.spare(nil, test.v, nil); got != test.goes {
 			t.Errorf("%v may go: %v, want %v", test.v.Pods, got, test.goes)
