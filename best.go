@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/best"
-	"example.com/preemption/internal/score"
 )
 
 // bestSteps bounds the search for the best victims on a node, in steps of some
@@ -206,10 +205,9 @@ func (c *NodeCase) pose(p *best.Problem, test *fitTest, victims []*Victim) (numb
 	// A unit costs all of its pods, wherever they run; only those on this node free
 	// anything here.
 	for _, v := range victims {
-		u := best.Unit{Cost: score.None}
+		u := best.Unit{Cost: scoreOf([]*Victim{v})}
 		freed := make([]int64, len(dims))
 		for i, x := range v.Pods {
-			u.Cost.AddPod(x.Priority, startOf(x.Start))
 			if over := bearing(cover, x); len(over) > 0 {
 				u.Covers = append(u.Covers, over)
 			}

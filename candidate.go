@@ -53,6 +53,11 @@ var (
 	LatestStart = Order{"latest start", compareStart}
 )
 
+// LowestCost prefers the smallest sum of [Pod.Cost] over the victims' pods; sums are exact. It is
+// not among [DefaultOrders], and may stand at any place among them. The reprieve does not look at
+// costs: to choose the victims on a node by them too, use [VictimsBest].
+var LowestCost = Order{"lowest cost", compareCost}
+
 // DefaultOrders returns the five criteria of kube-scheduler.
 func DefaultOrders() []Order {
 	return []Order{FewestViolations, LowestHighestPriority, LowestPrioritySum, FewestPods, LatestStart}
@@ -119,6 +124,7 @@ func compareTop(a, b *Candidate) int        { return by(score.ByTop, a, b) }
 func compareSum(a, b *Candidate) int        { return by(score.BySum, a, b) }
 func comparePods(a, b *Candidate) int       { return by(score.ByPods, a, b) }
 func compareStart(a, b *Candidate) int      { return by(score.ByStart, a, b) }
+func compareCost(a, b *Candidate) int       { return by(score.ByCost, a, b) }
 
 // by compares candidates by one criterion of their scores.
 func by(criterion func(a, b *score.Score) int, a, b *Candidate) int {
@@ -140,6 +146,7 @@ func scoreOf(victims []*Victim) score.Score {
 	for _, v := range victims {
 		for _, p := range v.Pods {
 			s.AddPod(p.Priority, startOf(p.Start))
+			s.Cost = s.Cost.Plus(score.TotalOf(p.Cost))
 		}
 	}
 	return s
@@ -152,4 +159,13 @@ func countPods(victims []*Victim) int {
 		n += len(v.Pods)
 	}
 	return n
+}
+
+// costing is a clause that gives the cost of victims, "" if they have none.
+func costing(victims ...*Victim) string {
+	total := scoreOf(victims).Cost
+	if total == (score.Total{}) {
+		return ""
+	}
+	return ", cost " + total.String()
 }

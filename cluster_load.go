@@ -95,6 +95,7 @@ type loading struct {
 	// Of the pods, by number, so that they need not come from memory a second time.
 	priorities []int32
 	starts     []int64
+	costly     []int32 // the bound pods with a cost
 
 	last *nodeSlot // of the pod before; most states list pods by node
 	// sums is what is requested on each node, by number and resource. They are kept
@@ -174,6 +175,9 @@ func (l *loading) enterPod(p *Pod, key index.Key) error {
 		}
 		if l.budgets.count() > 0 {
 			l.cover(id)
+		}
+		if p.Cost > 0 {
+			l.costly = append(l.costly, id)
 		}
 		if p.Group != "" {
 			l.enlist(id)

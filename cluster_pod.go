@@ -213,6 +213,7 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 			home.ports++
 		}
 		c.cover(id)
+		c.engine.table.SetCost(id, p.Cost)
 		c.topology.bind(id, p)
 		if !c.join(id) {
 			c.engine.add(id, a.requests)
@@ -242,6 +243,7 @@ func (c *Cluster) moveOut(id int32) (place int) {
 		} else {
 			s.committed = s.committed.minus(p.Requests)
 		}
+		c.engine.table.SetCost(id, 0)
 		if s.ports > 0 && len(p.HostPorts) > 0 { // mostly settled without the pod
 			s.ports--
 		}

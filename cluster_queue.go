@@ -13,10 +13,11 @@ import (
 type queueState struct {
 	list []*Queue
 	// usage counts the pods that are nominated, and those that are bound and not terminating.
-	usage   quota.Usage
-	members []int   // by queue: its pods, whatever their state
-	ofPod   []int32 // by pod: its queue, or the complement (^) if it is bound and terminating
-	amounts []int64 // scratch of updates
+	usage     quota.Usage
+	nominated quota.Usage // the part of usage that is nominated pods
+	members   []int       // by queue: its pods, whatever their state
+	ofPod     []int32     // by pod: its queue, or the complement (^) if it is bound and terminating
+	amounts   []int64     // scratch of updates
 }
 
 // hasTenants reports whether decisions follow the rules between tenants.
@@ -71,7 +72,9 @@ func (c *Cluster) SetQueue(q *Queue) error {
 	c.ready()
 	if old := &c.queues; len(old.list) > 0 {
 		if usage, ok := old.usage.Carry(tree); ok {
-			old.list, old.usage, old.members = list, usage, append(old.members, make([]int, tree.Len()-len(old.members))...)
+			old.list, old.usage = list, usage
+			old.nominated, _ = old.nominated.Carry(tree)
+			old.members = append(old.members, make([]int, tree.Len()-len(old.members))...)
 			return nil
 		}
 	}
@@ -109,7 +112,7 @@ func newQueueTree(list []*Queue) (*quota.Tree, error) {
 		if q == nil {
 			return nil, at("queue", i, true, nil)
 		}
-		queues[i] = quota.Queue{Name: q.Name, Parent: q.Parent, Guarantee: q.Guarantee, Limit: q.Limit}
+		queues[i] = quota.Queue{Name: q.Name, Parent: q.Parent, Guarantee: q.Guarantee, Limit: q.Limit, ByPriority: q.ByPriority}
 	}
 	tree, err := quota.New(queues)
 	if err != nil {
@@ -123,7 +126,8 @@ func (c *Cluster) countQueues(list []*Queue, tree *quota.Tree) {
 	if c.queues = (queueState{}); len(list) == 0 {
 		return
 	}
-	c.queues = queueState{list: list, usage: quota.NewUsage(tree), members: make([]int, tree.Len()), ofPod: make([]int32, len(c.pods.entries))}
+	c.queues = queueState{list: list, usage: quota.NewUsage(tree), nominated: quota.NewUsage(tree),
+		members: make([]int, tree.Len()), ofPod: make([]int32, len(c.pods.entries))}
 	for id := range c.pods.entries {
 		if c.pods.entries[id].pod != nil {
 			c.enterQueue(int32(id))
@@ -200,6 +204,9 @@ func (c *Cluster) account(id int32, sign int64) {
 		s.amounts = append(s.amounts, quotaRequest(c.pods.at(id).pod, resource))
 	}
 	s.usage.Add(q, s.amounts, sign)
+	if c.pods.at(id).home == none {
+		s.nominated.Add(q, s.amounts, sign)
+	}
 }
 
 // queueOf returns the queue of a pod. With queues it also reports whether the pod is terminating.
@@ -212,7 +219,8 @@ func (c *Cluster) queueOf(id int32) (q int, leaving bool) {
 }
 
 func (s *queueState) clone() queueState {
-	return queueState{list: s.list, usage: s.usage.Clone(), members: slices.Clone(s.members), ofPod: slices.Clone(s.ofPod)}
+	return queueState{list: s.list, usage: s.usage.Clone(), nominated: s.nominated.Clone(),
+		members: slices.Clone(s.members), ofPod: slices.Clone(s.ofPod)}
 }
 
 // setPodGroup stores a pod group, or removes it if g is nil.

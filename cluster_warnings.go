@@ -38,13 +38,18 @@ const (
 	// WarnIgnoredGroupSetting: a group's DisruptAll has no effect in the cluster's release, or its
 	// MinCount has none without DisruptAll.
 	WarnIgnoredGroupSetting
+	// WarnNoQueue: bound pods that are not critical name no queue, so that a queue with a guarantee
+	// may evict them whatever their priority.
+	WarnNoQueue
+	// WarnGuarantee: a queue's guarantee is above its limit or its parent's guarantee.
+	WarnGuarantee
 )
 
 // Warnings lists what is wrong with the cluster without being an error: one
 // warning a problem, nodes first in their order, then pod groups by the
 // namespace and name of the group at fault, then budgets in their order, then
-// nominations by the name of the node, then the settings of groups. It costs
-// O(nodes + pods + groups + budgets).
+// nominations by the name of the node, then the settings of groups, then queues. It costs
+// O(nodes + pods + groups + budgets + queues).
 func (c *Cluster) Warnings() []Warning {
 	var warnings []Warning
 	for _, n := range c.nodes {
@@ -69,7 +74,59 @@ func (c *Cluster) Warnings() []Warning {
 				"it is nominated to node " + node + ", which is unknown; the nomination counts once the node comes"})
 		}
 	}
-	return slices.Concat(warnings, c.groupWarnings())
+	return slices.Concat(warnings, c.groupWarnings(), c.unqueuedWarnings(), c.guaranteeWarnings())
+}
+
+// unqueuedWarnings names, in one warning, the pods without a queue that tenants could reclaim from.
+func (c *Cluster) unqueuedWarnings() []Warning {
+	guaranteed := make(map[string]bool)
+	for _, q := range c.queues.list {
+		for resource, amount := range q.Guarantee {
+			guaranteed[resource] = guaranteed[resource] || amount > 0
+		}
+	}
+	if len(guaranteed) == 0 {
+		return nil
+	}
+	var exposed []*Pod
+	resources := slices.Collect(maps.Keys(guaranteed))
+	for _, s := range c.slots {
+		for _, p := range s.pods {
+			holds := func(resource string) bool { return guaranteed[resource] && quotaRequest(p, resource) > 0 }
+			if p.Queue == "" && p.Priority < criticalPriority && p.Termination == NotTerminating && slices.ContainsFunc(resources, holds) {
+				exposed = append(exposed, p)
+			}
+		}
+	}
+	if len(exposed) == 0 {
+		return nil
+	}
+	return []Warning{{WarnNoQueue, "pod " + exposed[0].String(), fmt.Sprintf(
+		"it has no queue (%s in all), so tenants may evict it whatever its priority: put such pods in a queue with ByPriority", plural(len(exposed), "pod"))}}
+}
+
+// guaranteeWarnings finds the guarantees that a queue cannot get.
+func (c *Cluster) guaranteeWarnings() []Warning {
+	var warnings []Warning
+	tree := c.queues.usage.Tree
+	for i, queue := range c.queues.list {
+		q := i + 1
+		for r, resource := range tree.Resources() {
+			above := func(what string, amount int64) {
+				if guarantee := tree.Guarantee(q, r); guarantee > amount {
+					warnings = append(warnings, Warning{WarnGuarantee, queueName(queue.Name), fmt.Sprintf("its guarantee of %s is %s, above %s of %s: lower the guarantee or raise that",
+						resource, formatAmount(resource, guarantee), what, formatAmount(resource, amount))})
+				}
+			}
+			if limit, limited := queue.Limit[resource]; limited {
+				above("its limit", limit)
+			}
+			if queue.Parent != "" {
+				above("its parent's guarantee", tree.Guarantee(tree.Parent(q), r))
+			}
+		}
+	}
+	return warnings
 }
 
 // groupWarnings finds the settings of groups that have no effect.

@@ -1,8 +1,23 @@
 package preemption
 
 import (
+	"errors"
 	"time"
 )
+
+// criticalPriority is the lowest priority of a system-critical pod, that of the PriorityClass
+// system-cluster-critical.
+const criticalPriority = 2_000_000_000
+
+var errNoEligible = errors.New("AnyPriority without Eligible would let any pod evict any other: set Eligible")
+
+// ceiling returns the priority that the victims of a preemptor have to be below.
+func ceiling(priority int32, anyPriority bool) int32 {
+	if anyPriority {
+		return max(priority, criticalPriority)
+	}
+	return priority
+}
 
 // EligibleIfAll returns an Eligible that accepts a victim if all of these do.
 func EligibleIfAll(accept ...func(preemptor *Pod, v *Victim, n *Node) bool) func(*Pod, *Victim, *Node) bool {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
 )
 
 // maxDimensions bounds how many resources the engine keeps in its columns, the
@@ -53,6 +54,9 @@ func compile(l *loading) *engine {
 	}
 	for _, b := range l.budgets.inOrder() {
 		e.addBudget(b)
+	}
+	for _, id := range l.costly {
+		e.table.SetCost(id, l.pods.at(id).pod.Cost)
 	}
 	shares := make(map[*groupUnit][]int64)
 	for _, u := range l.inUnits() {
@@ -387,6 +391,11 @@ func (e *engine) numberUnit(u *groupUnit) {
 // evict one share is to evict all.
 func (e *engine) costs(u *groupUnit) columnar.Unit {
 	x := columnar.Unit{Cost: u.tally.Score(e.cluster.pods.at(u.members[0]).pod.Priority), Odd: u.tally.Odd()}
+	if e.table.Costly() {
+		for _, id := range u.members {
+			x.Cost.Cost = x.Cost.Cost.Plus(score.TotalOf(e.table.Cost(id)))
+		}
+	}
 	if e.cluster.budgets.count() == 0 {
 		return x
 	}

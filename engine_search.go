@@ -124,7 +124,8 @@ func (f *fastSearch) aim() bool {
 
 	// What arithmetic asks for.
 	var complete bool
-	f.search.Priority = f.preemptor.Priority
+	f.search.Priority = ceiling(f.preemptor.Priority, f.AnyPriority)
+	f.search.Raised = int64(f.search.Priority) - int64(f.preemptor.Priority)
 	f.search.Demands, f.beyond, complete = f.cluster.engine.demandsOf(f.preemptor, f.search.Demands[:0], f.beyond[:0])
 	f.dryRuns = f.active.dryRun || !complete || len(f.cluster.queues.list) > 0 && len(f.cluster.nominations) > 0
 	f.search.Open, f.search.Self, f.search.Blocked = f.opened, nil, nil
@@ -327,7 +328,7 @@ func (f *fastSearch) open(i int) bool {
 		if u := f.cluster.unitOfPod(p); u != nil {
 			priority = u.tally.Rank()
 		}
-		return priority >= f.preemptor.Priority
+		return priority >= f.search.Priority
 	})
 }
 
@@ -376,7 +377,7 @@ func (f *fastSearch) refuses(s *nodeSlot) bool {
 // cost the least.
 func (f *fastSearch) ruledOut(s *nodeSlot) bool {
 	for _, p := range f.active.pruners {
-		if f.tenants == nil && p.infeasible(s.index) { // it takes victims to be of lower priority
+		if f.tenants == nil && !f.AnyPriority && p.infeasible(s.index) { // it takes victims to be of lower priority
 			return true
 		}
 	}

@@ -37,6 +37,12 @@ type Evaluator struct {
 	Filters []Filter
 	// Eligible may spare victims that priority would give up; see [NodeCase].
 	Eligible func(preemptor *Pod, v *Victim, n *Node) bool
+	// AnyPriority lets Eligible alone say who may be evicted, in place of "a strictly lower
+	// priority"; without an Eligible it is an error. A system-critical victim, of priority
+	// 2,000,000,000 or more, still needs a higher one. The preemptor keeps its own priority against
+	// nominated pods, and waits for the terminating pods that Eligible accepts. Priority no longer
+	// keeps a victim from evicting its preemptor in turn: Eligible has to.
+	AnyPriority bool
 	// Accept may refuse the whole set of victims that a node would be cleared of,
 	// which rules the node out with the status that it returns. It is a veto: no
 	// other set is tried on the node. Nil accepts all. See [VictimsPerOwner].
@@ -82,8 +88,15 @@ func (e *Evaluator) validatePreemption(c *Cluster, preemptor *Pod) error {
 	if err := e.validate(c, preemptor); err != nil {
 		return err
 	}
-	if err := errors.Join(e.Victims.validate(), e.Budgets.validate()); err != nil {
+	if err := errors.Join(e.Victims.validate(), e.Budgets.validate(), e.validateEligible()); err != nil {
 		return fmt.Errorf("preemption: pod %s: %w", preemptor, err)
+	}
+	return nil
+}
+
+func (e *Evaluator) validateEligible() error {
+	if e.AnyPriority && e.Eligible == nil {
+		return errNoEligible
 	}
 	return nil
 }

@@ -59,6 +59,7 @@ type NodeReport struct {
 
 	afterRemoval Status
 	tenants      bool // the plan was searched for by the rules between tenants
+	anyPriority  bool
 	vetoed       bool // by Accept
 	inexact      bool // better victims may exist
 }

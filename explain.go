@@ -54,7 +54,7 @@ func (r *NodeReport) explain(b *strings.Builder) {
 	}
 	r.explainProtected(b)
 	if len(r.Removed) > 0 {
-		fmt.Fprintf(b, "  without %s of lower priority: %s\n", r.whose(), r.withoutVictims())
+		fmt.Fprintf(b, "  without %s: %s\n", r.whose(), r.withoutVictims())
 	}
 	r.explainSteps(b)
 	if r.vetoed || r.Candidate == nil && len(r.Protected) > 0 {
@@ -64,7 +64,7 @@ func (r *NodeReport) explain(b *strings.Builder) {
 		fmt.Fprintf(b, "  %s: %s\n", r.bestOf(), victimList(r.Candidate.Victims))
 	}
 	if r.Candidate != nil {
-		fmt.Fprintf(b, "  cleared by evicting %s, %s\n", plural(countPods(r.Candidate.Victims), "pod"), plural(r.Candidate.Violations, "budget violation"))
+		fmt.Fprintf(b, "  cleared by evicting %s, %s%s\n", plural(countPods(r.Candidate.Victims), "pod"), plural(r.Candidate.Violations, "budget violation"), costing(r.Candidate.Victims...))
 	}
 }
 
@@ -78,7 +78,7 @@ func (r *NodeReport) explainPlan(b *strings.Builder) {
 		}
 		return
 	}
-	fmt.Fprintf(b, "  feasible by evicting %s, %s\n", victimList(r.Candidate.Victims), plural(r.Candidate.Violations, "budget violation"))
+	fmt.Fprintf(b, "  feasible by evicting %s, %s%s\n", victimList(r.Candidate.Victims), plural(r.Candidate.Violations, "budget violation"), costing(r.Candidate.Victims...))
 }
 
 // columns returns a writer that aligns what tabs separate, until it is flushed.
@@ -97,7 +97,10 @@ func (r *NodeReport) explainProtected(b *strings.Builder) {
 
 // whose says which pods were removed at first.
 func (r *NodeReport) whose() string {
-	pods := plural(countPods(r.Removed), "pod")
+	pods := plural(countPods(r.Removed), "pod") + " of lower priority"
+	if r.anyPriority {
+		pods = plural(countPods(r.Removed), "eligible pod")
+	}
 	if len(r.Protected) > 0 && !slices.Contains(r.Removed, r.Protected[0].Victim) {
 		return "the other " + pods
 	}
@@ -167,7 +170,7 @@ func (x *Examination) conclude(b *strings.Builder) {
 		fmt.Fprintf(b, "node %s is chosen by: %s\n", x.Node.Name, x.DecidedBy)
 	}
 	for _, v := range x.Victims {
-		fmt.Fprintf(b, "  evict %s, priority %d%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]))
+		fmt.Fprintf(b, "  evict %s, priority %d%s%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]), costing(v))
 	}
 	for _, borrowing := range x.Borrowings {
 		fmt.Fprintf(b, "  %s\n", borrowing)

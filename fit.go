@@ -4,22 +4,35 @@ import "errors"
 
 // FitsWithNominated is the fit test of preemption. The pods nominated to the
 // node that would keep their place, those of a priority equal to or higher than
-// the preemptor's or of another queue, and never the preemptor itself, are added; if the preemptor
+// the preemptor's or of another queue, and never the preemptor itself, are added. Against a
+// system-critical preemptor only priority counts; [Queue.ByPriority] is not known here. If the preemptor
 // fits it is tested again without them, since they may never arrive. Both tests
 // must pass; a refusal of the first is returned without the second.
 //
 // The dry run is left as it was. The cost is at most two Fits calls. It
 // corresponds to RunFilterPluginsWithNominatedPods of kube-scheduler.
 func FitsWithNominated(preemptor *Pod, node *Node, run DryRun, nominated []*Pod) (Status, error) {
-	test := fitTest{node: node, run: run, nominated: holding(nominated, preemptor)}
+	test := fitTest{node: node, run: run, nominated: holding(nil, nominated, preemptor)}
 	return test.fits()
 }
 
-// holding returns the nominated pods whose place the preemptor has to respect.
-func holding(nominated []*Pod, preemptor *Pod) []*Pod {
+// A queueView knows the queues, and so more of which nominations yield, as a [Cluster] does.
+type queueView interface {
+	yields(nominated, preemptor *Pod, priority int32) bool
+}
+
+// holding returns the nominated pods whose place the preemptor has to respect. The view may be nil.
+func holding(view View, nominated []*Pod, preemptor *Pod) []*Pod {
+	if len(nominated) == 0 {
+		return nil
+	}
+	givesWay := yields
+	if v, ok := view.(queueView); ok {
+		givesWay = v.yields
+	}
 	var held []*Pod
 	for _, p := range nominated {
-		if !yields(p, preemptor, preemptor.Priority) && !samePod(p, preemptor) {
+		if !givesWay(p, preemptor, preemptor.Priority) && !samePod(p, preemptor) {
 			held = append(held, p)
 		}
 	}
@@ -27,9 +40,10 @@ func holding(nominated []*Pod, preemptor *Pod) []*Pod {
 }
 
 // yields reports whether a nominated pod gives up its place to a preemptor of that priority. It
-// never does to another queue, which could otherwise take back what was reclaimed from it.
+// does not to another queue, which could otherwise take back what was reclaimed from it, unless
+// the preemptor is critical.
 func yields(nominated, preemptor *Pod, priority int32) bool {
-	return nominated.Priority < priority && nominated.Queue == preemptor.Queue
+	return nominated.Priority < priority && (nominated.Queue == preemptor.Queue || priority >= criticalPriority)
 }
 
 // A trial tests whether a preemptor fits, or all members of a gang do, while

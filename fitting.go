@@ -14,8 +14,8 @@ import (
 //
 // A node on which a filter fails comes with the error, unless the built-in filters
 // refuse it anyway. The last error may come with no node: the pod or the settings
-// of the evaluator are invalid, or the context is done. It ignores Eligible, Accept, Compare,
-// Orders, Victims, Budgets, Contrast, Sampling, Extenders, Parallelism and Trace.
+// of the evaluator are invalid, or the context is done. It ignores Eligible, AnyPriority, Accept,
+// Compare, Orders, Victims, Budgets, Contrast, Sampling, Extenders, Parallelism and Trace.
 //
 // The cluster must not be updated meanwhile. With the built-in filters the cost is
 // O(nodes/64 + nodes that have the room); with Statuses, or without NodeResources
@@ -99,8 +99,8 @@ func (w *fitWalk) try(i int) bool {
 //     first, or all there are if none is there and Filters look beyond the node.
 //   - Otherwise it is unhelpful to wait.
 //
-// It ignores Eligible, Accept, Compare, Orders, Victims, Budgets, Contrast, Sampling, Extenders,
-// Parallelism and Trace.
+// It ignores Eligible, AnyPriority, Accept, Compare, Orders, Victims, Budgets, Contrast, Sampling,
+// Extenders, Parallelism and Trace.
 //
 // Pods nominated to a node hold their place. Nodes on which a filter fails are
 // passed over, unless no other helps; then the errors are returned. The cost is

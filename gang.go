@@ -107,7 +107,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	if err := g.validate(c); err != nil {
 		return nil, err
 	}
-	if err := e.Budgets.validate(); err != nil {
+	if err := errors.Join(e.Budgets.validate(), e.validateEligible()); err != nil {
 		return nil, fmt.Errorf("preemption: gang %s: %w", g, err)
 	}
 	if ctx.Err() != nil {
@@ -269,6 +269,7 @@ type gangQuery struct {
 	ctx     context.Context
 	cluster *Cluster
 	gang    *Gang
+	ceiling int32 // victims are below this priority, unless they are reclaimed
 	sorted  *gangFilters
 	domains []domain
 	asIs    func() (*gangPlan, error) // the plan without evictions, made once
@@ -291,8 +292,8 @@ func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gan
 	if err != nil {
 		return nil, err
 	}
-	q := &gangQuery{Evaluator: e, ctx: ctx, cluster: c, gang: g, sorted: sorted, domains: c.domainsOf(g.Within)}
-	q.coupled = sync.OnceValue(func() bool { return c.couplesNodes(g.Priority) })
+	q := &gangQuery{Evaluator: e, ctx: ctx, cluster: c, gang: g, ceiling: ceiling(g.Priority, e.AnyPriority), sorted: sorted, domains: c.domainsOf(g.Within)}
+	q.coupled = sync.OnceValue(func() bool { return c.couplesNodes(q.ceiling) })
 	q.odd = sync.OnceValue(func() bool {
 		return slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
 	})
@@ -378,7 +379,7 @@ func (q *gangQuery) leaving() []*Victim {
 
 // mayEvict reports whether the gang may evict a unit.
 func (q *gangQuery) mayEvict(v *Victim) bool {
-	if !outranks(q.gang.Members[0], q.gang.Priority, v) || q.reclaimable != nil && !q.reclaimable(v) {
+	if !q.cluster.outranks(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) || q.reclaimable != nil && !q.reclaimable(v) {
 		return false
 	}
 	return q.Eligible == nil || v.affected(func(n *Node) bool {
@@ -394,7 +395,7 @@ func (q *gangQuery) mayEvictWith(p *Pod, on *Node) bool {
 	if q.reclaimable != nil {
 		return q.mayEvict(NewPodVictim(p, on))
 	}
-	return p.Priority < q.gang.Priority && (q.Eligible == nil || q.mayEvict(NewPodVictim(p, on)))
+	return p.Priority < q.ceiling && (q.Eligible == nil || q.mayEvict(NewPodVictim(p, on)))
 }
 
 func (q *gangQuery) hasVictims() bool {
@@ -434,5 +435,5 @@ func (q *gangQuery) gather(on func(node int) []*Victim) []*Victim {
 // holding returns the pods nominated to the node that hold their place against a
 // member. Other members do not: they are being placed anew.
 func (q *gangQuery) holding(m *Pod, n *Node) []*Pod {
-	return slices.DeleteFunc(holding(q.cluster.NominatedTo(n.Name), m), q.gang.member)
+	return slices.DeleteFunc(holding(q.cluster, q.cluster.NominatedTo(n.Name), m), q.gang.member)
 }

@@ -57,6 +57,9 @@ func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 	// The exact search is for the commonest kind of members.
 	kinds, listed := q.sorted.byKind(), upTo(len(q.gang.Members))
 	s := newGangSearch(q, q.sorted.commonest())
+	if evict && q.cluster.engine.table.Costly() {
+		s = nil // it adds up priorities, not costs
+	}
 	var attempts []func() (*gangPlan, error)
 	switch {
 	case s != nil && len(kinds) == 1 && !evict:

@@ -199,7 +199,7 @@ func (h *heuristic) cheapest(i int) (best *nodeCost, err error) {
 
 	// Nominated pods are left to the dry runs: the bounds are only lower without them.
 	table := c.compiled().table
-	q := columnar.Query{Priority: h.gang.Priority, Refused: h.skipped, Self: func(int32) bool { return true }}
+	q := columnar.Query{Priority: h.ceiling, Refused: h.skipped, Self: func(int32) bool { return true }}
 	q.Demands, _, _ = c.compiled().demandsOf(m, nil, nil)
 	free := func() bool { return best != nil && len(best.victims) == 0 }
 	table.Fits(&q, &h.scratch, func(node int) bool {

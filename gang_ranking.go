@@ -93,7 +93,7 @@ func (q *gangQuery) findLosses() [][]loss {
 	slab := make([]loss, 0, residents)
 	for i := range losses {
 		from := len(slab)
-		for ref, priority := range table.Ranks(i, table.FirstBelow(i, q.gang.Priority)) {
+		for ref, priority := range table.Ranks(i, table.FirstBelow(i, q.ceiling)) {
 			if ref < 0 {
 				slab = append(slab, lossOf(c.victimIn(c.compiled().units[^ref]), ^ref))
 			} else {

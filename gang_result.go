@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
 )
 
@@ -94,7 +95,7 @@ func (r *GangResult) Explain() string {
 	case OutcomeFits:
 		b.WriteString("nothing needs evicting\n")
 	case OutcomePreempt:
-		fmt.Fprintf(&b, "%s evicted, %s; ", plural(len(r.Delete)+len(r.Terminating), "pod"), plural(r.Violations, "budget violation"))
+		fmt.Fprintf(&b, "%s evicted, %s%s; ", plural(len(r.Delete)+len(r.Terminating), "pod"), plural(r.Violations, "budget violation"), costing(r.Victims...))
 		switch {
 		case r.Exact:
 			b.WriteString("no placement of as many members costs less\n")
@@ -123,7 +124,7 @@ func (r *GangResult) Explain() string {
 		}
 		for _, v := range r.Victims {
 			if slices.Contains(v.Nodes, n) {
-				fmt.Fprintf(&b, "  loses %s, priority %d%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]))
+				fmt.Fprintf(&b, "  loses %s, priority %d%s%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]), costing(v))
 			}
 		}
 	}
@@ -254,7 +255,7 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 	}
 	for _, n := range r.nodesUsed() {
 		for _, x := range c.NominatedTo(n.Name) {
-			if yields(x, q.gang.Members[0], q.gang.Priority) && !q.gang.member(x) {
+			if c.yields(x, q.gang.Members[0], q.gang.Priority) && !q.gang.member(x) {
 				r.ClearNominations = append(r.ClearNominations, x)
 			}
 		}
@@ -285,5 +286,8 @@ func (p *gangPlan) better(o *gangPlan) bool {
 		return p.cost.compare(*o.cost) < 0
 	}
 	a, b := p.score(), o.score()
-	return a.Compare(&b) < 0
+	return best.Compare(planOrder, &a, &b) < 0
 }
+
+// planOrder is the order of criteria of [BestPlacement].
+var planOrder = []best.Criterion{best.Violations, best.Top, best.Cost, best.Sum, best.Pods, best.Start}

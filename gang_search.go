@@ -83,7 +83,7 @@ func newGangSearch(q *gangQuery, members []int) *gangSearch {
 				n.free[j] -= c.compiled().amount(h, d.Dim)
 			}
 		}
-		n.first = s.table.FirstBelow(i, g.Priority)
+		n.first = s.table.FirstBelow(i, q.ceiling)
 		s.nodes = append(s.nodes, n)
 	}
 	return s
@@ -118,7 +118,7 @@ func (s *gangSearch) blocked(n *Node) bool {
 			continue
 		}
 		v := s.cluster.victimOf(p, n)
-		if v.Priority >= s.gang.Priority || !s.mayEvict(v) { // the search reads no pod of that priority, of whatever queue
+		if v.Priority >= s.ceiling || !s.mayEvict(v) { // the search reads no pod of that priority, of whatever queue
 			return true
 		}
 		if s.cluster.overdrawn(v) {

@@ -180,7 +180,7 @@ func (p *placing) test(j int, m *Pod) error {
 			return err
 		}
 	}
-	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(holding(p.view.NominatedTo(n.Name), m), p.gang.member)}
+	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(holding(p.view, p.view.NominatedTo(n.Name), m), p.gang.member)}
 	status, err := test.fits()
 	if t.known, t.score = true, -1; err == nil && status.Fits() {
 		t.score = p.score(p, j, m)

@@ -82,11 +82,11 @@ func (p BudgetPolicy) validate() error {
 const ReasonProtectedBy = "Victims are protected by disruption budget "
 
 // ErrOrders is returned for [VictimsBest] with orders that it cannot follow: it
-// takes those of [DefaultOrders], in any order, each at most once.
-var ErrOrders = errors.New("the best victims are defined by the five built-in orders alone, each at most once")
+// takes those of [DefaultOrders] and [LowestCost], in any order, each at most once.
+var ErrOrders = errors.New("the best victims are defined by the built-in orders alone, each at most once")
 
-// criteria returns which of the five built-in ones the orders are; no orders are
-// all of them. ok is false if one is not, or is there twice.
+// criteria returns which of the built-in ones the orders are; no orders are
+// the default ones. ok is false if one is not, or is there twice.
 func criteria(orders []Order) (list []best.Criterion, ok bool) {
 	if list = leadingCriteria(orders); len(list) < len(orders) {
 		return nil, false
@@ -95,17 +95,19 @@ func criteria(orders []Order) (list []best.Criterion, ok bool) {
 }
 
 // leadingCriteria returns the built-in orders that the orders begin with, up to the first that
-// is custom or repeated. No orders are all five.
+// is custom or repeated. No orders are the default ones.
 func leadingCriteria(orders []Order) (list []best.Criterion) {
 	if len(orders) == 0 {
 		return best.Default
 	}
+	builtin := [...]Order{best.Violations: FewestViolations, best.Top: LowestHighestPriority, best.Sum: LowestPrioritySum,
+		best.Pods: FewestPods, best.Start: LatestStart, best.Cost: LowestCost}
 	for _, o := range orders {
-		i := slices.IndexFunc(DefaultOrders(), o.same)
-		if i < 0 || slices.Contains(list, best.Default[i]) {
+		i := slices.IndexFunc(builtin[:], o.same)
+		if i < 0 || slices.Contains(list, best.Criterion(i)) {
 			break
 		}
-		list = append(list, best.Default[i])
+		list = append(list, best.Criterion(i))
 	}
 	return list
 }

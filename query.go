@@ -217,7 +217,7 @@ func (q *query) judge(i int) (Status, error) {
 
 // testOn is the fit test on a node.
 func (q *query) testOn(n *Node, run DryRun, runs *int) fitTest {
-	return fitTest{node: n, run: run, nominated: holding(q.cluster.nominated[n.Name], q.preemptor), runs: runs}
+	return fitTest{node: n, run: run, nominated: holding(q.cluster, q.cluster.nominated[n.Name], q.preemptor), runs: runs}
 }
 
 // begin returns the node's dry run, the same for both phases: judging leaves it
@@ -274,7 +274,7 @@ func byImportance(victims []*Victim) []*Pod {
 
 // mayEvict reports whether the preemptor may evict a victim on the node.
 func (q *query) mayEvict(v *Victim, on *Node) bool {
-	return outranks(q.preemptor, q.preemptor.Priority, v) && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
+	return q.cluster.outranks(q.preemptor, q.preemptor.Priority, q.AnyPriority, v) && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
 }
 
 // nominationOf returns the node that the preemptor is nominated to: what the
@@ -347,7 +347,7 @@ func (q *query) dryRunSample(ctx context.Context) error {
 // dryRun finds the victims on one node.
 func (q *query) dryRun(i int) {
 	r := &q.examination.Nodes[i]
-	r.Examined, r.tenants = true, q.tenants != nil
+	r.Examined, r.tenants, r.anyPriority = true, q.tenants != nil, q.AnyPriority
 	run, err := q.begin(i)
 	if err != nil {
 		r.Err = err
@@ -401,6 +401,7 @@ func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Sele
 		BudgetPolicy: q.Budgets,
 		Release:      q.cluster.release,
 		Eligible:     q.Eligible,
+		AnyPriority:  q.AnyPriority,
 		Compare:      q.Compare,
 		Monotone:     monotone(q.prepared),
 		Trace:        trace,

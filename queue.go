@@ -7,8 +7,9 @@ import "fmt"
 // within its own may reclaim that, whatever the priorities. docs/tenants.md has the rules.
 //
 // Pods that name no queue share an implicit root leaf that is guaranteed nothing, so any queue may
-// reclaim from them. Put system pods in a queue with a guarantee, or spare them with
-// [Evaluator.Eligible].
+// reclaim from them. To adopt queues in an existing cluster, put such pods in a leaf with
+// ByPriority. System-critical pods, of priority 2,000,000,000 or more, are outside the quotas in
+// any queue.
 type Queue struct {
 	Name string
 	// Parent names the queue above this one, "" for a root.
@@ -18,6 +19,10 @@ type Queue struct {
 	Guarantee Resources
 	// Limit is the most that the queue may use. A resource that it does not name has no limit.
 	Limit Resources
+	// ByPriority puts the pods of a leaf outside the quotas. Only a strictly higher priority evicts
+	// them, from any queue. They evict strictly lower priorities in any queue, but spare what a
+	// queue holds within its guarantee. They count as use, and limits hold.
+	ByPriority bool
 }
 
 // A Borrowing says that a queue which loses pods was over its guarantee before the decision.

@@ -27,6 +27,8 @@ type NodeCase struct {
 	// each node that the victim has a pod on; one refusal spares all of it. Nil
 	// spares none.
 	Eligible func(preemptor *Pod, v *Victim, n *Node) bool
+	// AnyPriority lets Eligible alone say who may be evicted; see [Evaluator.AnyPriority].
+	AnyPriority bool
 	// Compare replaces [CompareImportance] and owes the same law: a strict weak
 	// order, positive if a is the more important.
 	Compare func(a, b *Victim) int
@@ -119,6 +121,9 @@ func (c *NodeCase) validate() error {
 	if err := c.BudgetPolicy.validate(); err != nil {
 		return c.badVictim(nil, err)
 	}
+	if c.AnyPriority && c.Eligible == nil {
+		return c.badVictim(nil, errNoEligible)
+	}
 	for i, v := range c.Victims {
 		if len(v.Pods) == 0 || len(v.Pods) != len(v.Nodes) {
 			return c.badVictim(nil, fmt.Errorf("victim %d has %d pods on %d nodes", i, len(v.Pods), len(v.Nodes)))
@@ -148,7 +153,7 @@ func (c *NodeCase) badVictim(p *Pod, err error) error {
 }
 
 func (c *NodeCase) fitTest() *fitTest {
-	return &fitTest{node: c.Node, run: c.DryRun, nominated: holding(c.Nominated, c.Preemptor), runs: c.runs}
+	return &fitTest{node: c.Node, run: c.DryRun, nominated: holding(nil, c.Nominated, c.Preemptor), runs: c.runs}
 }
 
 // selectFrom is SelectVictimsOnNode from its second step on, given the victims
@@ -290,7 +295,7 @@ func (c *NodeCase) potentialVictims() []*Victim {
 }
 
 func (c *NodeCase) mayEvict(v *Victim) bool {
-	if v.Priority >= c.Preemptor.Priority {
+	if v.Priority >= ceiling(c.Preemptor.Priority, c.AnyPriority) {
 		return false
 	}
 	return c.Eligible == nil || v.affected(func(n *Node) bool { return c.Eligible(c.Preemptor, v, n) })

@@ -145,7 +145,7 @@ func (c *Cluster) preempt(preemptor *Pod, best *Candidate) Result {
 		}
 	}
 	for _, p := range c.nominated[best.Node.Name] {
-		if yields(p, preemptor, preemptor.Priority) && !samePod(p, preemptor) {
+		if c.yields(p, preemptor, preemptor.Priority) && !samePod(p, preemptor) {
 			r.ClearNominations = append(r.ClearNominations, p)
 		}
 	}

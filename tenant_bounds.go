@@ -65,6 +65,13 @@ func (list offers) least(missing int64) (cost planCost, possible bool) {
 	}
 	cost.sum += max(list[n-1].cost.sum, score.Weight(int32(cost.top)))
 	cost.pods = int64(n) * fewest
+
+	if slices.ContainsFunc(list, func(o offer) bool { return o.cost.cost != score.Total{} }) {
+		slices.SortFunc(list, func(a, b offer) int { return a.cost.cost.Compare(b.cost.cost) })
+		for _, o := range list[:n] {
+			cost.cost = cost.cost.Plus(o.cost.cost)
+		}
+	}
 	return cost, true
 }
 
@@ -72,6 +79,10 @@ func (list offers) least(missing int64) (cost planCost, possible bool) {
 func (c planCost) atLeast(o planCost) planCost {
 	both := c.plus(o)
 	both.violations, both.sum, both.pods = max(c.violations, o.violations), max(c.sum, o.sum), max(c.pods, o.pods)
+	both.cost = c.cost
+	if o.cost.Compare(c.cost) > 0 {
+		both.cost = o.cost
+	}
 	return both
 }
 
@@ -107,8 +118,8 @@ type nodeBounds struct {
 type boundItem struct {
 	cost     planCost
 	access   access
-	leaving  bool
-	borrower int // the queue whose excess limits how much of such items goes, none if nothing does
+	exempt   bool // from rule 7
+	borrower int  // the queue whose excess limits how much of such items goes, none if nothing does
 }
 
 // newBounds returns the bounds for a member that the plan has requested. The others are the members
@@ -178,7 +189,7 @@ func (b *nodeBounds) borrowedEnough() bool {
 					total, largest = total+amount, max(largest, amount)
 				}
 			}
-			total = min(total, saturated(b.after.OverGuarantee(q, b.onlyAsked)-1, largest))
+			total = min(total, max(saturated(b.excess(q, b.onlyAsked)-1, largest), 0))
 		}
 		missing -= total
 	}
@@ -231,7 +242,7 @@ func (b *nodeBounds) read(node int) {
 			id, cost = u.members[0], planCost{top: x.Highest, sum: x.Sum, pods: x.Pods, start: x.Start}
 		}
 		access := b.accessTo(id)
-		if access == accessNone || access == accessOwn && priority >= b.priority {
+		if access == accessNone || priority >= b.ceilingFor(access) {
 			continue
 		}
 		if ref >= 0 {
@@ -243,6 +254,12 @@ func (b *nodeBounds) read(node int) {
 			}
 		}
 	}
+}
+
+// ceilingFor returns the priority that victims with that access have to be below, by rule 4.
+func (b *nodeBounds) ceilingFor(a access) int32 {
+	reclaims := a != accessOwn && b.standing == inQuota
+	return ceiling(b.priority, b.AnyPriority || reclaims)
 }
 
 // readElastic gathers the pods of an elastic group one by one, which costs no more than its end.
@@ -271,10 +288,11 @@ func (b *nodeBounds) add(id int32, access access, cost planCost, plain bool) boo
 		cost.own = 1
 	}
 	q, leaving := b.cluster.queueOf(id)
-	if !plain || leaving || access == accessOwn {
+	exempt := leaving || q != b.home
+	if !plain || leaving || access == accessOwn || b.standing == critical {
 		q = none
 	}
-	b.items = append(b.items, boundItem{cost, access, leaving, q})
+	b.items = append(b.items, boundItem{cost, access, exempt, q})
 	return true
 }
 
@@ -294,14 +312,15 @@ func (b *nodeBounds) of(node, members int) planCost {
 		return unreachable
 	}
 	var has [accessNone]bool
-	waits := false // for a terminating pod of its own queue, which rule 7 passes over
+	exempt := false // some victim with accessOwn is, from rule 7
 	for i := range b.items {
 		x := &b.items[i]
-		has[x.access], waits = true, waits || x.access == accessOwn && x.leaving
+		has[x.access] = true
+		exempt = exempt || x.access == accessOwn && x.exempt
 	}
 	least := b.upTo(accessReclaim)
 	if has[accessOwn] && !least.reachable() {
-		if least = b.upTo(accessOwn); least.reachable() && !waits {
+		if least = b.upTo(accessOwn); least.reachable() && !exempt {
 			least = least.atLeast(b.costToStay())
 		}
 	} else if has[accessOwn] && b.unmetCost.own > 0 { // its own victims then cost nothing extra

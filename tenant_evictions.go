@@ -18,6 +18,7 @@ type tenancy struct {
 	preemptor *Pod  // for a gang, its first member
 	priority  int32 // for a gang, the group's
 	reordered bool  // plans are compared in another order than the default one
+	byCost    bool  // Pod.Cost counts
 	small     bool  // the cluster is: searches go through all plans
 	narrowed  bool  // some legal plans are left out, so no result is exact
 
@@ -43,7 +44,7 @@ type access uint8
 
 const (
 	accessReclaim  access = iota // it borrows, and the preemptor has a claim; or the pod is terminating
-	accessOwn                    // it is the preemptor's queue
+	accessOwn                    // it is the preemptor's queue, or a ByPriority leaf
 	accessIfClaims               // it borrows, but a claim takes victims in the preemptor's branch
 	accessNone
 )
@@ -59,6 +60,7 @@ func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, 
 	if t.before = quota.NewUsage(noQueues); len(c.queues.list) > 0 {
 		t.before = c.queues.usage.Clone()
 	}
+	t.standing, t.nominated = c.standingOf(t.preemptor.Queue, priority), c.queues.nominated
 	t.home, _ = t.before.Find(t.preemptor.Queue)
 	for _, m := range members {
 		if id := c.pods.find(m.Namespace, m.Name); id >= 0 && c.nominations[id] != "" && samePod(c.pods.at(id).pod, m) {
@@ -97,13 +99,15 @@ func (t *tenancy) request(sign int64, members ...*Pod) {
 func (t *tenancy) surveyLeaves() {
 	for q := range t.leaves {
 		l := &t.leaves[q]
-		if l.access = accessOwn; q == t.home || t.after.Inner(q) {
+		if l.access = accessOwn; q == t.home || t.after.Inner(q) || t.after.ByPriority(q) {
 			continue
 		}
 		if l.side == nil {
 			l.side, l.branch = t.after.Side(q, t.home), t.after.Branch(t.home, q)
 		}
 		switch within, claim := t.withinGuarantee(l.side), t.claimOf(l.branch); {
+		case t.standing != inQuota: // rule 6, if it holds, depends on what each pod requests
+			l.access = accessReclaim
 		case !t.asksAny():
 			l.access, l.barred = accessNone, claim
 		case within != quota.None:
@@ -136,14 +140,17 @@ func (t *tenancy) withinGuarantee(side []int) int {
 // accessTo returns the access to a bound pod.
 func (t *tenancy) accessTo(id int32) access {
 	q, leaving := t.cluster.queueOf(id)
-	if leaving && q != t.home {
+	if leaving && t.leaves[q].access != accessOwn {
 		return accessReclaim
 	}
 	return t.leaves[q].access
 }
 
 func (t *tenancy) accessBy(e *eviction) access {
-	if e.leaving && e.queue != t.home {
+	switch {
+	case e.outside:
+		return accessOwn
+	case e.leaving && e.queue != t.home:
 		return accessReclaim
 	}
 	return t.leaves[e.queue].access
@@ -322,7 +329,7 @@ func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
 
 // permits applies rule 4. Once the context is done it permits nothing; the search then fails.
 func (t *tenancy) permits(v *Victim) bool {
-	return outranks(t.preemptor, t.priority, v) &&
+	return t.cluster.outranks(t.preemptor, t.priority, t.AnyPriority, v) &&
 		(t.Eligible == nil || v.affected(func(n *Node) bool { return t.ctx.Err() == nil && t.Eligible(t.preemptor, v, n) }))
 }
 
@@ -330,19 +337,25 @@ func (t *tenancy) newEviction(v *Victim, pods []int32) *eviction {
 	c := t.cluster
 	q, _ := c.queueOf(pods[0])
 	e := &eviction{victim: v, pods: pods, queue: q, side: t.leaves[q].side, branch: t.leaves[q].branch, freed: t.quotaOf(v.Pods...)}
+	if c.standingOf(v.Pods[0].Queue, v.Priority) != inQuota {
+		e.outside, e.side = true, nil
+	}
 	e.unit, e.cost = e.freed, c.costOf(t.preemptor, v)
+	if t.byCost {
+		e.cost.cost = scoreOf([]*Victim{v}).Cost
+	}
 	e.leaving = !slices.ContainsFunc(v.Pods, func(p *Pod) bool { return p.Termination == NotTerminating })
 	e.covered = slices.ContainsFunc(pods, func(id int32) bool { return c.pods.at(id).cover != noCover })
 	e.violates = e.covered && c.overdrawn(v)
 	return e
 }
 
-// costOf returns what victims cost a preemptor, violations left aside.
+// costOf returns what victims cost a preemptor, violations and Pod.Cost left aside.
 func (c *Cluster) costOf(preemptor *Pod, victims ...*Victim) planCost {
 	s := scoreOf(victims)
 	cost := planCost{top: s.Highest, sum: s.Sum, pods: s.Pods, start: s.Start}
 	for _, v := range victims {
-		if v.Pods[0].Queue == preemptor.Queue {
+		if queue := v.Pods[0].Queue; queue == preemptor.Queue || c.standingOf(queue, v.Priority) != inQuota {
 			cost.own = 1
 		}
 		if v.Kind == KindPodGroup && v.Group != "" {

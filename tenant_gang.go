@@ -19,6 +19,7 @@ type tenantPlanner struct {
 
 func (q *gangQuery) newTenantPlanner(asked Planner) *tenantPlanner {
 	g := &tenantPlanner{asked: asked, q: q, t: q.newTenancy(q.ctx, q.cluster, q.gang.Priority, q.gang.Members...)}
+	g.t.byCost = true
 	switch asked.(type) {
 	case BestPlacement, *BestPlacement:
 		g.best = true

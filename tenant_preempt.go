@@ -24,6 +24,7 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	begin := func() *tenancy {
 		t := e.newTenancy(ctx, c, preemptor.Priority, preemptor)
 		t.reordered = !slices.Equal(leadingCriteria(e.Orders), best.Default)
+		t.byCost = slices.Contains(leadingCriteria(e.Orders), best.Cost)
 		t.request(+1, preemptor)
 		t.surveyLeaves()
 		return t
@@ -79,6 +80,8 @@ func (t *tenancy) comparePlans() func(a, b planCost) int {
 				d = cmp.Or(cmp.Compare(a.top, b.top), cmp.Compare(a.ended, b.ended))
 			case best.Sum:
 				d = cmp.Compare(a.sum, b.sum)
+			case best.Cost:
+				d = a.cost.Compare(b.cost)
 			case best.Pods:
 				d = cmp.Compare(a.pods, b.pods)
 			}
@@ -163,8 +166,9 @@ func (t *tenancy) borrowings(victims []*Victim) (list []Borrowing) {
 	seen := make(map[int]bool)
 	for _, p := range (&Candidate{Victims: victims}).Pods() {
 		leaf, _ := t.before.Find(p.Queue)
+		reclaimed := t.standing != critical && t.cluster.standingOf(p.Queue, p.Priority) == inQuota
 		for _, q := range t.before.Side(leaf, t.home) {
-			if seen[q] || p.Termination != NotTerminating {
+			if seen[q] || p.Termination != NotTerminating || !reclaimed {
 				break
 			}
 			seen[q] = true
@@ -228,7 +232,10 @@ func (s *tenantSearch) protection(ref int32) (breach, *Pod) {
 	case evictable || ref >= 0 && s.ofPod[id] != nil:
 		return breach{}, p
 	}
-	return breach{rule: rulePriority, queue: s.home}, p
+	if c.standingOf(p.Queue, p.Priority) == inQuota {
+		q = s.home
+	}
+	return breach{rule: rulePriority, queue: q}, p
 }
 
 // inTheWay reports whether a pod holds some of what is missing, if that is known.

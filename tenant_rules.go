@@ -20,12 +20,26 @@ import (
 // Nominated pods count as use. Terminating pods do not, and waiting for one evicts nobody, so
 // rules 3, 5, 6 and 7 pass over them.
 //
+// Critical pods and those of a ByPriority leaf are outside the quotas; see [standing].
+//
 // Rule 1, room, is the filters' and the gang's: the members fit, in one domain, the required ones
 // among them.
+
+// A standing says whether pods are inside the quotas. Rules 5 to 7 pass over a victim that is not:
+// priority protects it. A preemptor that is not needs no claim, so rules 5 and 7 pass over it.
+type standing uint8
+
+const (
+	inQuota    standing = iota
+	byPriority          // it keeps rule 6, or a guaranteed pod that it evicts would reclaim in a cycle
+	critical            // it does not: a node needs it
+)
 
 // A tenantPlan is a plan as far as the queues see it.
 type tenantPlan struct {
 	home      int         // the preemptor's queue
+	standing  standing    // the preemptor's
+	nominated quota.Usage // the part of before that is nominated pods
 	before    quota.Usage // without the preemptor
 	after     quota.Usage // with the placed members and without the victims
 	requested []int64     // by the placed members, by resource
@@ -34,10 +48,11 @@ type tenantPlan struct {
 
 // An eviction is one step of a plan: a pod, an atomic group, or the end of an elastic group.
 type eviction struct {
-	victim *Victim
-	queue  int
-	side   []int // the victim's; empty in the preemptor's queue
-	branch int   // the preemptor's, for a foreign victim
+	victim  *Victim
+	queue   int
+	side    []int // the victim's; empty in the preemptor's queue and outside the quotas
+	outside bool  // the quotas
+	branch  int   // the preemptor's, for a foreign victim
 	// freed is the quota that it frees, by resource. Unit is what rule 6 puts back: the same, or the
 	// MinCount most important pods of an elastic group that ends.
 	freed, unit []int64
@@ -60,7 +75,7 @@ type elasticGroup struct {
 }
 
 func (e *eviction) foreign() bool { return len(e.side) > 0 && !e.leaving }
-func (e *eviction) own() bool     { return len(e.side) == 0 && !e.leaving }
+func (e *eviction) own() bool     { return len(e.side) == 0 && !e.leaving && !e.outside }
 func (e *eviction) ends() bool    { return e.group != nil && e.group.end == e }
 
 func (p *tenantPlan) asked(r int) bool { return p.requested[r] > 0 && p.after.Governed(r) }
@@ -117,12 +132,7 @@ func (e *eviction) minimum() breach {
 	return breach{}
 }
 
-// Rule 4, priority: a victim in the preemptor's queue has a strictly lower priority; elsewhere
-// priority is only a cost. Eligible has to accept every victim too. In an elastic group both apply
-// pod by pod.
-func outranks(preemptor *Pod, priority int32, v *Victim) bool {
-	return v.Pods[0].Queue != preemptor.Queue || v.Priority < priority
-}
+// Rule 4, priority, is [Cluster.outranks] and Eligible. In an elastic group both apply pod by pod.
 
 // Rule 5, claim: for each foreign victim, the preemptor's branch is over in no asked resource, and
 // something is asked.
@@ -139,6 +149,9 @@ func (p *tenantPlan) claim() breach {
 }
 
 func (p *tenantPlan) claimOf(branch int) breach {
+	if p.standing != inQuota {
+		return breach{}
+	}
 	for r := range p.requested {
 		if excess := p.after.OverGuarantee(branch, r); p.asked(r) && excess > 0 {
 			return breach{ruleClaim, branch, r, excess}
@@ -163,13 +176,42 @@ func (p *tenantPlan) borrowed() breach {
 	return breach{}
 }
 
+// overWith reports whether a unit is borrowed as far as one queue on its side goes.
+//
+// A ByPriority preemptor is held back by guarantees alone, and may ask for none of the guaranteed
+// resources. So a unit that holds no asked resource is judged by the governed ones that it holds,
+// and is not protected if there are none.
 func (p *tenantPlan) overWith(q int, unit []int64) bool {
+	if p.standing == critical {
+		return true
+	}
+	holds, over := p.overIn(q, unit, p.asked)
+	if holds || p.standing == inQuota {
+		return over
+	}
+	holds, over = p.overIn(q, unit, p.after.Governed)
+	return over || !holds
+}
+
+// overIn reports whether a unit holds any of some resources, and whether its queue would be over in
+// one of these with the unit put back.
+func (p *tenantPlan) overIn(q int, unit []int64, among func(resource int) bool) (holds, over bool) {
 	for r, held := range unit {
-		if held > 0 && p.asked(r) && p.after.OverGuarantee(q, r) > -held {
-			return true
+		if held > 0 && among(r) {
+			holds = true
+			over = over || p.excess(q, r) > -held
 		}
 	}
-	return false
+	return holds, over
+}
+
+// excess returns by how much a foreign queue is over its guarantee. To a ByPriority preemptor only
+// running pods count: it may take the place of the nominated ones too.
+func (p *tenantPlan) excess(q, r int) int64 {
+	if p.standing == byPriority {
+		return saturated(p.after.OverGuarantee(q, r), -p.nominated.Use(q, r))
+	}
+	return p.after.OverGuarantee(q, r)
 }
 
 // Rule 7, stay: a plan with victims in its own queue does not take that queue from not over to
@@ -182,6 +224,9 @@ func (p *tenantPlan) stay() breach {
 }
 
 func (p *tenantPlan) goesOver() breach {
+	if p.standing != inQuota {
+		return breach{}
+	}
 	for r := range p.requested {
 		if excess := p.after.OverGuarantee(p.home, r); p.asked(r) && excess > 0 && p.before.OverGuarantee(p.home, r) <= 0 {
 			return breach{ruleStay, p.home, r, excess}
@@ -197,12 +242,13 @@ func (p *tenantPlan) unmet() breach { return cmp.Or(p.limit(), p.claim(), p.stay
 // A planCost is what the victims of a plan cost. Among plans that place equally many members, one
 // without victims is the best; then these decide, in the order of the fields.
 type planCost struct {
-	violations int64 // pods whose eviction violates a PDB
-	own        int64 // 1 if a victim is in the preemptor's queue
-	top        int64 // the highest priority of a pod
-	ended      int64 // elastic groups that end although they had surplus
-	sum, pods  int64 // as between nodes
-	start      int64 // the earliest among the pods of the top priority; later is better
+	violations int64       // pods whose eviction violates a PDB
+	own        int64       // 1 if a victim is in the preemptor's queue
+	top        int64       // the highest priority of a pod
+	ended      int64       // elastic groups that end although they had surplus
+	cost       score.Total // of the pods, where it counts
+	sum, pods  int64       // as between nodes
+	start      int64       // the earliest among the pods of the top priority; later is better
 }
 
 var noCost = planCost{top: score.None.Highest, start: score.Never}
@@ -211,14 +257,20 @@ func (c planCost) plus(o planCost) planCost {
 	if o.top > c.top || o.top == c.top && o.start < c.start {
 		c.top, c.start = o.top, o.start
 	}
-	c.violations, c.own, c.ended, c.sum, c.pods = c.violations+o.violations, max(c.own, o.own), c.ended+o.ended, c.sum+o.sum, c.pods+o.pods
+	c.violations += o.violations
+	c.own = max(c.own, o.own)
+	c.ended += o.ended
+	c.cost = c.cost.Plus(o.cost)
+	c.sum += o.sum
+	c.pods += o.pods
 	return c
 }
 
 // compare is negative if c is the lower cost.
 func (c planCost) compare(o planCost) int {
 	return cmp.Or(cmp.Compare(c.violations, o.violations), cmp.Compare(c.own, o.own), cmp.Compare(c.top, o.top),
-		cmp.Compare(c.ended, o.ended), cmp.Compare(c.sum, o.sum), cmp.Compare(c.pods, o.pods), cmp.Compare(o.start, c.start))
+		cmp.Compare(c.ended, o.ended), c.cost.Compare(o.cost),
+		cmp.Compare(c.sum, o.sum), cmp.Compare(c.pods, o.pods), cmp.Compare(o.start, c.start))
 }
 
 // describe says which rule stands in the way, and how.
@@ -234,13 +286,23 @@ func (p *tenantPlan) describe(b breach) string {
 	case b.rule == ruleMinimum:
 		return "Minimum rule: a group would be left below its minimum, and cannot end"
 	case b.rule == rulePriority:
-		return "Priority rule: other pods are not eligible, or of no lower priority in " + queue
+		return "Priority rule: other pods are not eligible, or of no lower priority" + p.wherePriorityCounts(b)
 	case b.rule == ruleClaim && b.excess == 0:
 		return "Claim rule: nothing is requested that a queue guarantees, so nothing can be reclaimed"
 	case b.rule == ruleClaim:
 		return "Claim rule: " + over("guarantee") + ", so it cannot reclaim"
+	case b.rule == ruleBorrowed && p.standing == byPriority:
+		return "Borrowed rule: " + queue + " holds what would have to be evicted within its guarantee"
 	case b.rule == ruleBorrowed:
 		return "Borrowed rule: " + queue + " has not borrowed what would have to be reclaimed"
 	}
 	return "Stay rule: " + over("guarantee") + " after evicting its own pods"
+}
+
+// wherePriorityCounts completes the text of a breach of rule 4, whose queue is the protected pod's.
+func (p *tenantPlan) wherePriorityCounts(b breach) string {
+	if p.standing != inQuota || b.queue != p.home {
+		return ", which counts outside the quotas"
+	}
+	return " in " + queueName(p.after.Name(b.queue))
 }

@@ -126,7 +126,7 @@ func (c *check) needsAll(k *preemption.Candidate) bool {
 func (c *check) potential(n *preemption.Node) []*preemption.Victim {
 	victims := slices.DeleteFunc(c.Release.Victims(n, c.view, c.Groups), func(v *preemption.Victim) bool {
 		spared := func(on *preemption.Node) bool { return !c.Evaluator.Eligible(c.preemptor, v, on) }
-		return v.Priority >= c.preemptor.Priority || c.Evaluator.Eligible != nil && slices.ContainsFunc(v.Nodes, spared)
+		return !outranks(&c.Evaluator, c.preemptor.Priority, v) || c.Evaluator.Eligible != nil && slices.ContainsFunc(v.Nodes, spared)
 	})
 	compare := c.Evaluator.Compare
 	if compare == nil {

@@ -43,7 +43,11 @@ func checkTenantResult(c *preemption.Cluster, p *preemption.Pod, r *preemption.R
 	}
 	g := &preemption.Gang{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Members: []*preemption.Pod{p}}
 	k := &planCheck{tenants: newTenants(c, e, g), nodes: []*preemption.Node{r.Node}, single: true}
-	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && e.Accept == nil && e.Sampling == nil && len(e.Orders) == 0, s.Most)
+	k.orders = e.Orders
+	if len(e.Orders) == 0 {
+		k.orders = preemption.DefaultOrders()
+	}
+	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && e.Accept == nil && e.Sampling == nil && k.monotoneOrders(), s.Most)
 }
 
 // A planCheck holds one plan against the definitions.
@@ -157,7 +161,7 @@ func (k *planCheck) fits(gone podSet, nodes []*preemption.Node) bool {
 	if err == nil && prepared != nil {
 		var run preemption.DryRun
 		if run, err = prepared.Begin(node); err == nil {
-			status, err = preemption.FitsWithNominated(m, node, run, view.NominatedTo(node.Name))
+			status, err = preemption.FitsWithNominated(m, node, run, k.holding(m, view.NominatedTo(node.Name)))
 		}
 	}
 	k.must(err == nil, "node %s: %v", node.Name, err)

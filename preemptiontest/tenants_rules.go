@@ -19,6 +19,7 @@ type tenants struct {
 	gang      *preemption.Gang
 	home      string
 	queues    map[string]*preemption.Queue
+	orders    []preemption.Order // by which plans are compared
 	units     []unit
 	nominated []*preemption.Pod // but for the members
 }
@@ -42,6 +43,7 @@ func hasTenants(c *preemption.Cluster) bool {
 func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Gang) *tenants {
 	state := c.State()
 	t := &tenants{cluster: c, evaluator: e, gang: g, home: g.Members[0].Queue, queues: map[string]*preemption.Queue{"": {}}}
+	t.orders = slices.Insert(preemption.DefaultOrders(), 2, preemption.LowestCost)
 	for _, q := range state.Queues {
 		t.queues[q.Name] = q
 	}
@@ -177,12 +179,59 @@ func (u unit) core() []*preemption.Pod {
 	return pods[:min(u.minimum, len(pods))]
 }
 
+// systemCritical is the lowest priority of a critical pod.
+const systemCritical = 2_000_000_000
+
+// outranks reports whether priorities let a preemptor evict a victim.
+func outranks(e *preemption.Evaluator, priority int32, v *preemption.Victim) bool {
+	return v.Priority < priority || e.AnyPriority && v.Priority < systemCritical
+}
+
+// outside reports whether pods of that queue and priority are outside the quotas.
+func (t *tenants) outside(queue string, priority int32) bool {
+	return len(t.queues) > 1 && (priority >= systemCritical || t.queues[queue].ByPriority)
+}
+
+// governed lists the resources that some guarantee names and one of the pods requests.
+func (t *tenants) governed(pods []*preemption.Pod) (resources []string) {
+	for _, q := range t.queues {
+		for resource := range q.Guarantee {
+			if anyRequests(pods, resource) && !slices.Contains(resources, resource) {
+				resources = append(resources, resource)
+			}
+		}
+	}
+	return resources
+}
+
+// guaranteed reports whether a ByPriority preemptor has to spare some pods, given those that are left.
+func (t *tenants) guaranteed(pods, left, placed []*preemption.Pod) bool {
+	held := t.governed(pods)
+	if asked := slices.DeleteFunc(slices.Clone(held), func(r string) bool { return !anyRequests(placed, r) }); len(asked) > 0 {
+		held = asked
+	}
+	bound := slices.DeleteFunc(slices.Clone(left), func(p *preemption.Pod) bool { return p.NodeName == "" })
+	return len(held) > 0 && slices.ContainsFunc(t.side(pods[0].Queue, t.home), func(queue string) bool {
+		return !slices.ContainsFunc(held, t.over(queue, slices.Concat(bound, pods)))
+	})
+}
+
+// holding returns the nominated pods that keep their place against a member.
+func (t *tenants) holding(m *preemption.Pod, nominated []*preemption.Pod) []*preemption.Pod {
+	return slices.DeleteFunc(slices.Clone(nominated), func(p *preemption.Pod) bool {
+		alone := []*preemption.Pod{p}
+		borrows := t.queues[t.home].ByPriority && !t.guaranteed(alone, t.counted(nil), []*preemption.Pod{m})
+		return p.Priority < m.Priority && (p.Queue == t.home || t.outside(p.Queue, p.Priority) || m.Priority >= systemCritical || borrows)
+	})
+}
+
 func (t *tenants) permits(u unit) bool {
 	if u.minimum > 0 {
 		return !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return !t.permits(unit{Victim: t.alone(p)}) })
 	}
 	queue, eligible := u.Pods[0].Queue, t.evaluator.Eligible
-	return (queue != t.home || u.Priority < t.gang.Priority) &&
+	reclaimed := queue != t.home && !t.outside(queue, u.Priority) && !t.outside(t.home, t.gang.Priority)
+	return (reclaimed || outranks(t.evaluator, t.gang.Priority, u.Victim)) &&
 		!slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return p.Queue != queue }) &&
 		!slices.ContainsFunc(u.Nodes, func(n *preemption.Node) bool { return eligible != nil && !eligible(t.gang.Members[0], u.Victim, n) })
 }
@@ -205,20 +254,19 @@ func (t *tenants) broken(gone podSet, placed []*preemption.Pod) string {
 			}
 		}
 	}
-	var asked []string
-	for _, q := range t.queues {
-		for resource := range q.Guarantee {
-			if anyRequests(placed, resource) && !slices.Contains(asked, resource) {
-				asked = append(asked, resource)
-			}
-		}
-	}
+	asked := t.governed(placed)
 	for _, u := range victims {
 		core := u.core()
-		if len(core) == 0 {
+		if len(core) == 0 || t.outside(core[0].Queue, u.Priority) || t.outside("", t.gang.Priority) {
 			continue
 		}
 		there := core[0].Queue
+		if t.queues[t.home].ByPriority {
+			if t.guaranteed(core, left, placed) {
+				return "borrowed"
+			}
+			continue
+		}
 		if there == t.home {
 			is, was := t.over(t.home, after), t.over(t.home, t.counted(nil))
 			if slices.ContainsFunc(asked, func(r string) bool { return is(r) && !was(r) }) {
@@ -262,11 +310,10 @@ func (t *tenants) cost(gone podSet) []int64 {
 		return nil
 	}
 	own, top, ended, sum, start := int64(0), int64(math.MinInt64), int64(0), int64(0), int64(math.MaxInt64)
+	cost := new(big.Int)
 	for p := range gone {
 		top, sum = max(top, int64(p.Priority)), sum+int64(p.Priority)+1<<31
-		if p.Queue == t.home {
-			own = 1
-		}
+		cost.Add(cost, big.NewInt(p.Cost))
 	}
 	for p := range gone {
 		if int64(p.Priority) == top && !p.Start.IsZero() {
@@ -278,6 +325,32 @@ func (t *tenants) cost(gone podSet) []int64 {
 		if u.minimum > 0 && len(u.Pods) > u.minimum {
 			ended++
 		}
+		if queue := u.Pods[0].Queue; queue == t.home || t.outside(queue, u.Priority) {
+			own = 1
+		}
 	}
-	return []int64{int64(t.violations(gone)), own, top, ended, sum, int64(len(gone)), -start}
+	high, low := new(big.Int).DivMod(cost, big.NewInt(1<<62), new(big.Int))
+	criteria := map[string][]int64{
+		preemption.FewestViolations.Name:      {int64(t.violations(gone))},
+		preemption.LowestHighestPriority.Name: {top, ended},
+		preemption.LowestCost.Name:            {high.Int64(), low.Int64()},
+		preemption.LowestPrioritySum.Name:     {sum},
+		preemption.FewestPods.Name:            {int64(len(gone))},
+		preemption.LatestStart.Name:           {-start},
+	}
+	var list []int64
+	for _, o := range t.orders {
+		list = append(list, criteria[o.Name]...)
+	}
+	if t.orders[0].Name == preemption.FewestViolations.Name {
+		return slices.Insert(list, 1, own)
+	}
+	return slices.Insert(list, 0, own)
+}
+
+// monotoneOrders reports whether the orders are the default ones, with or without LowestCost. Under
+// these no victim that could be spared improves a plan, so the best of all sets is the best plan.
+func (t *tenants) monotoneOrders() bool {
+	others := slices.DeleteFunc(slices.Clone(t.orders), func(o preemption.Order) bool { return o.Name == preemption.LowestCost.Name })
+	return slices.EqualFunc(others, preemption.DefaultOrders(), func(a, b preemption.Order) bool { return a.Name == b.Name })
 }

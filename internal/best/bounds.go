@@ -37,6 +37,8 @@ type bounds struct {
 	ranked bool
 	rows   int // suffixes that have rankings of their own
 
+	byRate [][]int // by dimension; see sortByRate
+
 	room []int64 // memory of greedy
 	gone []bool
 }
@@ -54,6 +56,9 @@ func (s *Solver) prepare() bool {
 	s.suffixes()
 	if !s.reachable(0) {
 		return false
+	}
+	if slices.Contains(s.Order, Cost) {
+		s.sortByRate()
 	}
 
 	// An oracle may refuse what the numbers allow, so no set of theirs is a rival.
@@ -283,7 +288,7 @@ func (s *Solver) worse(i, with int) bool {
 	// nothing before there are any.
 	top := int64(math.MinInt64) // of the vector
 	for _, c := range s.Order {
-		if c > Top && !s.ranked {
+		if c > Top && c != Cost && !s.ranked {
 			return false
 		}
 
@@ -314,6 +319,9 @@ func (s *Solver) worse(i, with int) bool {
 			} else {
 				bound += unit.Cost.Pods + s.pods.sum(s.row(i), m-1)
 			}
+		case Cost:
+			least := s.now.Cost.Plus(score.TotalOf(s.leastCost(i, with)))
+			bound = int64(least.Compare(s.rival.Cost))
 		case Start:
 			// The later the better: the other way round.
 			bound, rival = s.rival.Start, s.latestStart(i, m)

@@ -22,6 +22,7 @@ const (
 	Sum
 	Pods
 	Start
+	Cost
 )
 
 // Default is kube-scheduler's order of the criteria.

@@ -14,6 +14,7 @@ func (t *Table) Clone(compare func(node int, a, b Resident) int) *Table {
 	}
 	k.cloneRows(t.rows)
 	k.units, k.budgets, k.covers = slices.Clone(t.units), slices.Clone(t.budgets), slices.Clone(t.covers)
+	k.costs = slices.Clone(t.costs)
 	k.gathered, k.removed = gathering{}, nil // scratch memory is not shared
 	return &k
 }

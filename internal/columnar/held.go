@@ -127,14 +127,15 @@ func (x *search) heldAmount(node, dim int) int64 {
 	if weakest == 0 {
 		return 0
 	}
-	if x.Self == nil && weakest <= weakness(x.Priority) {
+	own := int32(int64(x.Priority) - x.Raised)
+	if x.Self == nil && weakest <= weakness(own) {
 		return x.held.sums[dim][node]
 	}
 
 	// Otherwise one by one.
 	total := int64(0)
 	for _, h := range x.held.pods[node] {
-		if h.Priority < x.Priority || x.Self != nil && x.Self(h.Ref) {
+		if h.Priority < own || x.Self != nil && x.Self(h.Ref) {
 			continue
 		}
 		if dim == Seat {

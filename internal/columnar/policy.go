@@ -273,7 +273,8 @@ func (x *search) cost(r *row, i int) score.Score {
 		return x.units[^e.ref].Cost
 	}
 	priority := int64(r.priorities[i])
-	return score.Score{Top: priority, Sum: score.Weight(r.priorities[i]), Pods: 1, Start: r.residents[i].start, Highest: priority}
+	return score.Score{Top: priority, Sum: score.Weight(r.priorities[i]), Pods: 1, Start: r.residents[i].start, Highest: priority,
+		Cost: x.costOf(r.residents[i].ref)}
 }
 
 // coverUnits tells the problem which budgets are over the units, by numbers of its
@@ -325,7 +326,16 @@ func (x *search) searchEvery() {
 		if x.Refused.Has(node) || !x.possible(node) || !x.besideHeld(&x.levels[x.top].clean, node, 1) {
 			continue
 		}
-		if bound, ok := x.plainBound(node); ok && x.beats(&bound, node) {
+		bound, ok := x.plainBound(node)
+		if !ok || !x.beats(&bound, node) {
+			continue
+		}
+
+		// The bound on the cost takes about as long as a reprieve, so it serves slower evaluations.
+		if r := &x.rows[node]; x.byCost && !x.plain && r.odd == 0 {
+			bound.Cost = score.TotalOf(x.leastCost(r, r.below(x.Priority)))
+		}
+		if x.beats(&bound, node) {
 			x.evaluate(node, 0, nil)
 		}
 	}

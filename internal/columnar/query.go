@@ -5,6 +5,8 @@ import "example.com/preemption/internal/score"
 // A Query asks for the best node to clear.
 type Query struct {
 	Priority int32 // only residents of lower priority may go
+	// Raised is how far Priority is above the preemptor's own, which held pods are compared with.
+	Raised int64
 	// Demands are the dimensions in which the preemptor requests more than zero,
 	// its seat last.
 	Demands []Demand

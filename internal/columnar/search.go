@@ -23,6 +23,7 @@ type search struct {
 	outcomesFound    int   // by this search
 	top              int   // the highest level with residents that may go
 	allMayGo         bool  // no resident has the preemptor's priority, or a higher one
+	byCost           bool  // the order has the callers' cost, and some pod has one
 	bestNode         int   // -1: none yet
 	bestScore        score.Score
 	improvements     int // how often the best has changed
@@ -98,7 +99,7 @@ func (x *search) searchAll() {
 // byLevels reports whether the levels come in the order of what their nodes cost.
 func (x *search) byLevels() bool {
 	order := x.Policy.Order
-	return !x.Reordered && (order == nil || x.Ties && slices.Equal(order, best.Default[:len(order)]))
+	return !x.Reordered && (order == nil || x.Ties && slices.Equal(order, best.Default[:min(len(order), len(best.Default))]))
 }
 
 // mostViolations is up to how many violations nodes are sorted by their number.
@@ -160,6 +161,7 @@ func (x *search) begin() {
 	x.allMayGo = x.top >= 0 && x.top == len(x.levels)-1 && x.levels[x.top].high < x.Priority
 	x.plain = x.Verify == VerifyNone && x.Blocked == nil && x.Spared == nil && !x.Policy.Best && !x.Policy.Respect
 	x.openFirst = !x.plain
+	x.byCost = x.Costly() && slices.Contains(x.Policy.Order, best.Cost)
 	x.outcomesTell = x.hasOutcomes()
 	x.closed = slices.Grow(x.closed[:0], x.blocks())[:x.blocks()]
 	clear(x.closed)
@@ -331,6 +333,9 @@ func (x *search) evaluate(node int, violations int64, bound *score.Score) {
 		return
 	}
 	found, idle := x.score(&x.rows[node], violations), len(x.evicted) == 0
+	if x.byCost {
+		found.Cost = x.evictedCost(&x.rows[node])
+	}
 	if !idle && !x.beats(&found, node) {
 		return
 	}

@@ -38,6 +38,8 @@ type Table struct {
 	patience  int // of searches, with rows that have no outcome
 
 	units   []Unit    // by index
+	costs   []int64   // by pod; see SetCost
+	costly  int       // pods with a cost
 	budgets []int64   // what each budget has left
 	covers  [][]int32 // sets of budgets over a pod, each in the order of charging
 	// chargeAll: a pod is charged to every budget that covers it, not only up to

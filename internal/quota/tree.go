@@ -17,6 +17,7 @@ import (
 type Queue struct {
 	Name, Parent     string
 	Guarantee, Limit map[string]int64
+	ByPriority       bool
 }
 
 const (
@@ -30,19 +31,21 @@ const (
 
 // A Tree is a forest of queues. It is never modified.
 type Tree struct {
-	names     []string
-	numbers   map[string]int
-	parents   []int
-	inner     []bool
-	resources []string // that some guarantee or limit names, sorted
-	governed  []bool   // by resource
+	names      []string
+	numbers    map[string]int
+	parents    []int
+	inner      []bool
+	byPriority []bool
+	resources  []string // that some guarantee or limit names, sorted
+	governed   []bool   // by resource
 	// By queue, then resource.
 	guarantees, limits []int64
 }
 
 // New validates the queues and builds their tree. The error joins all that is wrong.
 func New(queues []Queue) (*Tree, error) {
-	t := &Tree{names: []string{""}, numbers: map[string]int{"": Implicit}, parents: []int{None}, inner: make([]bool, len(queues)+1)}
+	t := &Tree{names: []string{""}, numbers: map[string]int{"": Implicit}, parents: []int{None}, byPriority: []bool{false},
+		inner: make([]bool, len(queues)+1)}
 	var errs []error
 	for i, q := range queues {
 		if q.Name == "" {
@@ -66,6 +69,12 @@ func New(queues []Queue) (*Tree, error) {
 			t.inner[parent] = true
 		}
 		t.parents = append(t.parents, parent)
+		t.byPriority = append(t.byPriority, q.ByPriority)
+	}
+	for i, q := range queues {
+		if q.ByPriority && t.inner[i+1] {
+			errs = append(errs, fmt.Errorf("queue %s: it has ByPriority and queues below it: set ByPriority on leaves", q.Name))
+		}
 	}
 	order, err := t.childrenFirst()
 	if err = errors.Join(append(errs, err)...); err != nil {
@@ -169,6 +178,9 @@ func (t *Tree) Parent(q int) int { return t.parents[q] }
 
 // Inner reports whether a queue has children.
 func (t *Tree) Inner(q int) bool { return t.inner[q] }
+
+// ByPriority reports whether the pods of a leaf are outside the quotas.
+func (t *Tree) ByPriority(q int) bool { return t.byPriority[q] }
 
 // Resources returns the names of the resources by number. The slice must not be modified.
 func (t *Tree) Resources() []string { return t.resources }

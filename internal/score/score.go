@@ -1,7 +1,7 @@
 // Package score is what evicting pods costs, by the five criteria that
-// kube-scheduler chooses between nodes by. Everything that adds up or compares
-// such costs does it here; only lower bounds are put together elsewhere, from
-// [Weight].
+// kube-scheduler chooses between nodes by and by the caller's own cost. Candidates
+// for one pod are compared here. Plans for gangs and tenants have further criteria
+// and types of their own, which are built from [Weight] and [Total].
 package score
 
 import (
@@ -22,6 +22,9 @@ type Score struct {
 	// criterion: the first listed pod need not have it, since a group ranks by its
 	// effective priority.
 	Highest int64
+
+	// Cost is the sum of the callers' costs; less is better. Only [ByCost] reads it.
+	Cost Total
 }
 
 // Never is a start that none is later than.
@@ -55,6 +58,7 @@ func (s *Score) Add(o *Score) {
 	s.Violations += o.Violations
 	s.Sum += o.Sum
 	s.Pods += o.Pods
+	s.Cost = s.Cost.Plus(o.Cost)
 	s.startWith(o.Highest, o.Start)
 }
 
@@ -82,9 +86,9 @@ func (s *Score) Compare(o *Score) int {
 	return ByStart(s, o)
 }
 
-// Criteria are the five in their order, for comparing by one alone. Each is
+// Criteria are the five in their order and then the cost, for comparing by one alone. Each is
 // negative if a is better.
-var Criteria = [...]func(a, b *Score) int{ByViolations, ByTop, BySum, ByPods, ByStart}
+var Criteria = [...]func(a, b *Score) int{ByViolations, ByTop, BySum, ByPods, ByStart, ByCost}
 
 func ByViolations(a, b *Score) int { return cmp.Compare(a.Violations, b.Violations) }
 
@@ -95,3 +99,5 @@ func BySum(a, b *Score) int { return cmp.Compare(a.Sum, b.Sum) }
 func ByPods(a, b *Score) int { return cmp.Compare(a.Pods, b.Pods) }
 
 func ByStart(a, b *Score) int { return cmp.Compare(b.Start, a.Start) }
+
+func ByCost(a, b *Score) int { return a.Cost.Compare(b.Cost) }

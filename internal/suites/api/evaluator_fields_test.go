@@ -113,6 +113,9 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 			seen.Store(true)
 		}
 		settings = append(settings, preemption.Evaluator{Trace: &preemption.Trace{Removed: removed}})
+	case "AnyPriority":
+		base.Eligible = preemption.EligibleIfAll()
+		settings = append(settings, preemption.Evaluator{Eligible: base.Eligible, AnyPriority: true})
 	case "Parallelism":
 		base.Filters = append(world.ByPods(nil), preemption.NodeFilter("worker", func(*preemption.Pod, *preemption.Node) preemption.Status {
 			if !seen.Load() && !strings.Contains(string(debug.Stack()), "hasEffect(") {
@@ -124,7 +127,7 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 	}
 	for _, hook := range world.Hooks() {
 		var e preemption.Evaluator
-		if hook.Set(&e); !reflect.ValueOf(e).FieldByName(field).IsZero() {
+		if hook.Set(&e); field != "AnyPriority" && !reflect.ValueOf(e).FieldByName(field).IsZero() {
 			settings = append(settings, e)
 		}
 	}

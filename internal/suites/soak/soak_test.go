@@ -49,6 +49,7 @@ func TestSoak(t *testing.T) {
 	for i, release := range releases {
 		t.Run(release.String(), func(t *testing.T) {
 			w := world.New(world.Seeded(uint64(1+i), 31))
+			w.Costs, w.Tenants = true, i%3 == 0 // the oldest release, the newest, and one between
 			c, err := preemption.NewCluster(w.State(release))
 			if err != nil {
 				t.Fatal(err)

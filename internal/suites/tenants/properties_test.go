@@ -28,6 +28,10 @@ func (k tally) count(home string, outcome preemption.Outcome, victims []*preempt
 	k[outcome.String()]++
 	for _, v := range victims {
 		switch p := v.Pods[0]; {
+		case p.Queue == "old" || p.Priority >= critical:
+			k["outside"]++
+		case home == "old":
+			k["by priority"]++
 		case p.Queue != home:
 			k["foreign"]++
 		case v.Group != "":
@@ -40,7 +44,7 @@ func (k tally) count(home string, outcome preemption.Outcome, victims []*preempt
 
 func (k tally) check(t *testing.T) {
 	t.Log(k)
-	for _, kind := range []string{"preempt", "unhelpful", "fits", "foreign", "group ends", "group shrinks"} {
+	for _, kind := range []string{"preempt", "unhelpful", "fits", "foreign", "outside", "by priority", "group ends", "group shrinks"} {
 		if k[kind] < 3 && !t.Failed() {
 			t.Errorf("too few decisions of the kind %q: %v", kind, k)
 		}
@@ -69,7 +73,7 @@ func TestPods(t *testing.T) {
 						t.Fatalf("%v, but the best victims give %v, exact %t\n%v%s", r.Outcome, b.Outcome, b.Exact, w, describe(p))
 					}
 				}
-				noPingPong(w, c, r.Delete, r.Terminating, []preemption.Assignment{{Pod: p, Node: r.Node}})
+				noPingPong(w, &e, c, r.Delete, r.Terminating, []preemption.Assignment{{Pod: p, Node: r.Node}})
 			})
 			seen.check(t)
 		})
@@ -129,7 +133,7 @@ func TestGangs(t *testing.T) {
 					if err != nil || i == 0 && size.name == "small" && !r.Exact {
 						t.Fatalf("%T: exact %t: %v\n%v%+v\n%s%s", planner, r.Exact, err, w, *g, describe(g.Members...), r.Explain())
 					}
-					noPingPong(w, c, r.Delete, r.Terminating, r.Assignments)
+					noPingPong(w, &e, c, r.Delete, r.Terminating, r.Assignments)
 				}
 			})
 			seen.check(t)
@@ -163,8 +167,8 @@ func TestGangsWithoutTenants(t *testing.T) {
 }
 
 // noPingPong carries a plan out. No victim may then evict a member, even if nothing else is eligible.
-func noPingPong(w *world, c *preemption.Cluster, victims, terminating []*preemption.Pod, placed []preemption.Assignment) {
-	if len(victims) == 0 {
+func noPingPong(w *world, by *preemption.Evaluator, c *preemption.Cluster, victims, terminating []*preemption.Pod, placed []preemption.Assignment) {
+	if len(victims) == 0 || by.AnyPriority {
 		return
 	}
 	c = c.Clone()

@@ -3,7 +3,9 @@ package tenants
 import (
 	"flag"
 	"fmt"
+	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,7 +32,10 @@ type world struct {
 	state  preemption.ClusterState
 	leaves []string
 	serial int
+	costs  bool // pods have some
 }
+
+const critical = 2_000_000_000
 
 // choose returns a number below n. Rapid favours small ones, which a large range evens out.
 func (w *world) choose(n int) int {
@@ -56,6 +61,12 @@ func (w *world) pod(queue string) *preemption.Pod {
 	name := fmt.Sprintf("p%03d", w.serial)
 	p := &preemption.Pod{Name: name, UID: name, Queue: queue, Priority: int32(w.choose(4)), Requests: w.amounts(1, 2),
 		Labels: map[string]string{"app": fmt.Sprint(w.choose(3))}}
+	if w.costs {
+		p.Cost = []int64{0, 1, 1, 2, 5, math.MaxInt64}[w.choose(6)]
+	}
+	if w.oneIn(20) {
+		p.Priority += critical
+	}
 	if w.oneIn(16) { // it repels an app from its rack, which may be that of other members
 		term := preemption.PodAffinityTerm{TopologyKey: "rack", Selector: &preemption.Selector{MatchLabels: map[string]string{"app": fmt.Sprint(w.choose(3))}}}
 		p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
@@ -69,6 +80,7 @@ func (w *world) pod(queue string) *preemption.Pod {
 // newWorld has up to so many nodes and bound pods.
 func newWorld(t *rapid.T, nodes, pods int) *world {
 	w := &world{T: t}
+	w.costs = w.oneIn(2)
 	w.addQueues(pods / 8)
 	for i := range 1 + w.choose(nodes) {
 		n := &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{"gpu": int64(w.choose(2)), preemption.CPU: int64(w.choose(4)), preemption.PodCount: 99}}
@@ -136,6 +148,11 @@ func (w *world) addQueues(scale int) {
 		add(fmt.Sprint("q", i), parents[w.choose(len(parents))], !w.oneIn(4))
 		w.leaves = append(w.leaves, fmt.Sprint("q", i))
 	}
+	if w.oneIn(2) {
+		add("old", parents[w.choose(len(parents))], w.oneIn(4))
+		w.state.Queues[len(w.state.Queues)-1].ByPriority = true
+		w.leaves = append(w.leaves, "old")
+	}
 	if w.oneIn(6) {
 		w.leaves = append(w.leaves, "")
 	}
@@ -151,12 +168,19 @@ func (w *world) cluster() *preemption.Cluster {
 
 func (w *world) preemptor() *preemption.Pod {
 	p := w.pod(w.leaf())
-	p.Requests, p.Priority = w.amounts(1, 4), int32(w.choose(5))
+	p.Requests, p.Priority = w.amounts(1, 4), w.preemptorPriority()
 	return p
 }
 
+func (w *world) preemptorPriority() int32 {
+	if w.oneIn(12) {
+		return critical + int32(w.choose(5))
+	}
+	return int32(w.choose(5))
+}
+
 func (w *world) gang(members int) *preemption.Gang {
-	g, queue := &preemption.Gang{Name: "gang", Priority: int32(w.choose(5))}, w.leaf()
+	g, queue := &preemption.Gang{Name: "gang", Priority: w.preemptorPriority()}, w.leaf()
 	for i := range 1 + w.choose(members) {
 		m := w.pod(queue)
 		if m.Priority = g.Priority; i > 0 && w.oneIn(2) {
@@ -179,6 +203,10 @@ func (w *world) evaluator() preemption.Evaluator {
 		e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 			return v.Pods[0].Labels["app"] != "2"
 		}
+		e.AnyPriority = w.oneIn(2)
+	}
+	if w.costs && w.oneIn(2) {
+		e.Orders = slices.Insert(preemption.DefaultOrders(), w.choose(6), preemption.LowestCost)
 	}
 	if monotone := w.oneIn(2); w.oneIn(5) {
 		e.Filters = append(preemption.DefaultFilters(), preemption.PodsFilter("one app 1", monotone, atMostOneOfApp1))
@@ -219,8 +247,8 @@ func describe(pods ...*preemption.Pod) (text string) {
 		if p.Constraints != nil {
 			repels = fmt.Sprint(" repels ", p.Constraints.PodAntiAffinity[0].Selector.MatchLabels)
 		}
-		text += fmt.Sprintf("pod %s on %q nominated %q queue %q group %q priority %d start %d %v %v ports %d termination %d%s\n",
-			p.Name, p.NodeName, p.NominatedNode, p.Queue, p.Group, p.Priority, p.Start.Unix(), p.Requests, p.Labels, len(p.HostPorts), p.Termination, repels)
+		text += fmt.Sprintf("pod %s on %q nominated %q queue %q group %q priority %d start %d %v %v cost %d ports %d termination %d%s\n",
+			p.Name, p.NodeName, p.NominatedNode, p.Queue, p.Group, p.Priority, p.Start.Unix(), p.Requests, p.Labels, p.Cost, len(p.HostPorts), p.Termination, repels)
 	}
 	return text
 }

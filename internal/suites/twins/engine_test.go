@@ -58,6 +58,7 @@ func FuzzEngine(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		w := world.New(world.FromBytes(data))
+		w.Tenants = w.OneIn(3)
 		holdAgainstTwin(t, w, func(bool, string) {})
 	})
 }

@@ -52,6 +52,7 @@ func TestHooksAndPairsAgreeWithExamine(t *testing.T) {
 // hookCase returns a cluster and a source of preemptors, or nil if the state is invalid.
 func hookCase(w *world.World, seed uint64) (*preemption.Cluster, func() *preemption.Pod) {
 	release := preemption.Release(w.Choose(4))
+	w.Costs = true
 	var state preemption.ClusterState
 	preemptor := func() *preemption.Pod { return w.Preemptor(nil) }
 	switch seed % 14 {
@@ -68,6 +69,7 @@ func hookCase(w *world.World, seed uint64) (*preemption.Cluster, func() *preempt
 		state, preemptor = extreme, x.Preemptor
 	default:
 		w.Extend = w.OneIn(3) // more resources than the engine has dimensions
+		w.Tenants = w.OneIn(4)
 		state = w.State(release)
 	}
 	c, _ := preemption.NewCluster(state)

@@ -31,6 +31,7 @@ func TestPoliciesAreTheirTwins(t *testing.T) {
 	tally := tally{}
 	for seed := *first; tally.decisions < *decisions/8; seed++ {
 		w := world.New(world.Seeded(seed, 3))
+		w.Costs = seed%2 == 0
 		holdSmallPolicies(seeded{t, seed}, w, tally.count)
 	}
 	t.Logf("%d decisions, %d by the engine: %v", tally.decisions, tally.fast, tally.outcomes)
@@ -53,6 +54,7 @@ func TestPoliciesAreTheirTwinsOnManyNodes(t *testing.T) {
 	tally := tally{}
 	for seed := *first; tally.decisions < *wide/4; seed++ {
 		w := world.New(world.Seeded(seed, 9))
+		w.Costs = seed%2 == 0
 		c, err := preemption.NewCluster(w.ManyNodes(preemption.Release(w.Choose(4))))
 		if err != nil {
 			t.Fatalf("%v", err)
@@ -77,6 +79,8 @@ func FuzzPolicies(f *testing.F) {
 		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		holdSmallPolicies(t, world.New(world.FromBytes(data)), func(bool, string) {})
+		w := world.New(world.FromBytes(data))
+		w.Costs, w.Tenants = w.OneIn(2), w.OneIn(3)
+		holdSmallPolicies(t, w, func(bool, string) {})
 	})
 }

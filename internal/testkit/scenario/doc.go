@@ -30,7 +30,7 @@
 //	node NAME cpu=4 pods=110 taint=KEY=VALUE:EFFECT unschedulable zone=a
 //	pod NAME on=NODE prio=10 cpu=2 app=web start=5 uid=U group=G port=80/TCP@10.0.0.1
 //	    terminating=preemption|other nominated=NODE policy=never selector=KEY=VALUE
-//	    owner=KIND/NAME in QUEUE
+//	    owner=KIND/NAME in QUEUE costs 8
 //	    toleration=(key=K op=Exists value=V effect=NoSchedule)
 //	    node-affinity=(expr=(gen Gt 2) field=(metadata.name In n1))
 //	    pod-affinity=(TERM) anti-affinity=(TERM)
@@ -38,7 +38,7 @@
 //	        affinity-policy=Ignore taints-policy=Honor SELECTOR)
 //	namespace NAME team=a
 //	pdb NAME allowed=1 disrupted=a,b app=web expr=(KEY In V,V) selector=empty|none
-//	queue NAME parent=QUEUE guarantee=(cpu=4 memory=8Gi) limit=(cpu=8)
+//	queue NAME parent=QUEUE guarantee=(cpu=4 memory=8Gi) limit=(cpu=8) by-priority
 //	group NAME prio=10 mode=all|single parent=COMPOSITE min=2
 //	composite NAME prio=10 mode=all|single parent=COMPOSITE
 //
@@ -53,7 +53,8 @@
 // to 1.38, and show the answers apart only where they differ. H stands for the
 // name of a pod of the cluster, or for the words of a pod that is not there.
 //
-//	cluster                the objects to start from, and the default evaluator;
+//	cluster [custom-groups]
+//	                       the objects to start from, and the default evaluator;
 //	                       prints what is wrong with them
 //	update                 add|update node|pod …, set group|composite|pdb|namespace|queue …,
 //	                       remove KIND NAME, nominate POD NODE; prints errors
@@ -81,9 +82,10 @@
 //	spare [on=NODE] app=db         victims that Eligible refuses to evict
 //	spare-young now=60 run=30      MinRunTime, in seconds
 //	spare-near gap=10              PriorityGap
+//	any-priority                   AnyPriority: the lines above alone spare victims
 //	per-owner most=1               Accept by VictimsPerOwner
 //	compare by=name|start          another order of importance
-//	orders top-priority violations priority-sum pods start to-delete
+//	orders top-priority violations priority-sum pods start cost to-delete
 //	victims by=best                the best set on each node, not the reprieve's
 //	budgets are=exact|respected    counted exactly, or never violated
 //	contrast                       says what kube-scheduler would have decided

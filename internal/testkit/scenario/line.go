@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -147,6 +148,22 @@ func (f *fields) words() []string {
 		i++
 	}
 	return all
+}
+
+// wordAfter takes a bare word and the next one, and returns that; "" if the first is not there.
+func (f *fields) wordAfter(word, what string) string {
+	at := slices.IndexFunc(f.args, func(a arg) bool { return a.key == "" && a.value == word })
+	if at < 0 {
+		return ""
+	}
+	f.drop(at)
+	for i := at; i < len(f.args); i++ {
+		if a := f.args[i]; a.key == "" {
+			f.drop(i)
+			return a.value
+		}
+	}
+	return f.word(what + " after " + word)
 }
 
 // flag takes the bare word and reports whether it was there.

@@ -110,7 +110,7 @@ func (f *fields) pod() *preemption.Pod {
 	p := &preemption.Pod{}
 	full := f.word("the pod's name")
 	p.Namespace, p.Name = splitName(full)
-	p.Queue = f.inQueue()
+	p.Queue, p.Cost = f.inQueue(), f.cost()
 	p.UID = joinName(p.Namespace, p.Name)
 	if uid, ok := f.take("uid"); ok {
 		p.UID = uid

@@ -1,18 +1,21 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"example.com/preemption"
 )
 
-// queue reads "queue NAME parent=… guarantee=(…) limit=(…)".
+// queue reads "queue NAME parent=… guarantee=(…) limit=(…) by-priority".
 func (l *line) queue() (*preemption.Queue, error) {
 	f := l.fields()
 	q := &preemption.Queue{Name: f.word("the queue's name"), Parent: f.text("parent")}
 	q.Guarantee, q.Limit = f.amounts("guarantee"), f.amounts("limit")
+	q.ByPriority = f.flag("by-priority")
 	return q, f.done()
 }
 
@@ -27,11 +30,16 @@ func (f *fields) amounts(key string) preemption.Resources {
 }
 
 // inQueue takes "in QUEUE". It is no key=value, since that would be a label.
-func (f *fields) inQueue() string {
-	if !f.flag("in") {
-		return ""
+func (f *fields) inQueue() string { return f.wordAfter("in", "the queue's name") }
+
+// cost takes "costs N".
+func (f *fields) cost() int64 {
+	word := f.wordAfter("costs", "a number")
+	cost, err := strconv.ParseInt(cmp.Or(word, "0"), 10, 64)
+	if err != nil {
+		f.fail("costs %s: want a number", word)
 	}
-	return f.word("the queue's name after in")
+	return cost
 }
 
 // confine takes within=LABEL and required=N of a gang.

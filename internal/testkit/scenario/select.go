@@ -89,7 +89,14 @@ func newRecorder() *recorder {
 	return &recorder{calls: make(map[string][]string), tests: make(map[string]int)}
 }
 
-func (m *model) index() *preemption.Groups { return preemption.NewGroups(m.groups, m.composites) }
+func (m *model) index() *preemption.Groups {
+	if m.customGroups { // only a cluster's groups know that
+		if c, err := preemption.NewCluster(m.state(newest)); err == nil {
+			return c.Groups()
+		}
+	}
+	return preemption.NewGroups(m.groups, m.composites)
+}
 
 // selectOn selects victims on a node through the composable functions. It also
 // returns the dry run, as the selection left it.
@@ -120,9 +127,9 @@ func (s *settings) selectOn(c *preemption.Cluster, node *preemption.Node, preemp
 		Victims:   c.Release().Victims(node, c, groups),
 		Budgets:   budgets, BudgetPolicy: s.budgets,
 		Release:  c.Release(),
-		Eligible: s.eligible(rec),
-		Compare:  s.compare,
-		Trace:    trace,
+		Eligible: s.eligible(rec), AnyPriority: s.anyPriority,
+		Compare: s.compare,
+		Trace:   trace,
 	})
 	return selection, run, err
 }

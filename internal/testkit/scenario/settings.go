@@ -25,6 +25,7 @@ type settings struct {
 	victims      preemption.VictimPolicy
 	budgets      preemption.BudgetPolicy
 	contrast     bool
+	anyPriority  bool
 }
 
 // evaluator reads how the decisions that follow are made. It prints nothing.
@@ -64,7 +65,7 @@ func (s *settings) read(verb string, f *fields) {
 		for _, name := range f.words() {
 			o, ok := orders[name]
 			if !ok {
-				f.fail("order %q is not known: want violations, top-priority, priority-sum, pods, start or to-delete", name)
+				f.fail("order %q is not known: want violations, top-priority, priority-sum, pods, start, cost or to-delete", name)
 			}
 			s.orders = append(s.orders, o)
 		}
@@ -72,6 +73,8 @@ func (s *settings) read(verb string, f *fields) {
 		s.victims = choice(f, "by", victimPolicies, "reprieve or best")
 	case "budgets":
 		s.budgets = choice(f, "are", budgetPolicies, "as-upstream, exact or respected")
+	case "any-priority":
+		s.anyPriority = true
 	case "contrast":
 		s.contrast = true
 	case "sampling":
@@ -87,7 +90,7 @@ func (s *settings) read(verb string, f *fields) {
 	case "status":
 		s.readStatus(f)
 	default:
-		f.fail("%q is not known here: want spare, spare-young, spare-near, per-owner, compare, orders, victims, budgets, contrast, sampling, extender, filter or status", verb)
+		f.fail("%q is not known here: want spare, spare-young, spare-near, any-priority, per-owner, compare, orders, victims, budgets, contrast, sampling, extender, filter or status", verb)
 	}
 }
 
@@ -111,6 +114,7 @@ var orders = map[string]preemption.Order{
 	"priority-sum": preemption.LowestPrioritySum,
 	"pods":         preemption.FewestPods,
 	"start":        preemption.LatestStart,
+	"cost":         preemption.LowestCost,
 	"to-delete":    preemption.FewestToDelete,
 }
 
@@ -195,7 +199,7 @@ func (rec *recorder) report(out *output, nodes []*preemption.Node) {
 // build makes the evaluator of the settings.
 func (s *settings) build(c *preemption.Cluster, rec *recorder, parallelism int) *preemption.Evaluator {
 	e := &preemption.Evaluator{Compare: s.compare, Orders: s.orders, Sampling: s.sampling, Parallelism: parallelism, Filters: s.buildFilters(rec),
-		Victims: s.victims, Budgets: s.budgets, Contrast: s.contrast}
+		Victims: s.victims, Budgets: s.budgets, Contrast: s.contrast, AnyPriority: s.anyPriority}
 	e.Eligible, e.Accept = s.eligible(rec), s.accept
 	for i := range s.extenders {
 		e.Extenders = append(e.Extenders, s.extenders[i].build(c, rec))

@@ -69,10 +69,12 @@ func (f *File) Run() (outputs []string, err error) {
 // cluster makes a new cluster of the objects of the input, for every release,
 // with the default evaluator. It prints what is wrong with them.
 func (w *world) cluster(b *Block) (string, error) {
-	if err := b.directive.fields().done(); err != nil {
+	f := b.directive.fields()
+	custom := f.flag("custom-groups")
+	if err := f.done(); err != nil {
 		return "", err
 	}
-	w.model, w.clusters, w.settings = model{}, nil, settings{}
+	w.model, w.clusters, w.settings = model{customGroups: custom}, nil, settings{}
 	for i := range b.input {
 		l := &b.input[i]
 		if l.verb == "" {

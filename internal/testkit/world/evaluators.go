@@ -82,10 +82,16 @@ func (w *World) Policies() []*preemption.Evaluator {
 			e.Accept = Pick(w, fewer, steady)
 		}
 		e.Budgets = Pick(w, preemption.BudgetsExact, preemption.BudgetsRespected, preemption.BudgetsAsUpstream)
+		if w.Costs && e.Eligible != nil {
+			e.AnyPriority = w.OneIn(2)
+		}
 		if w.OneIn(2) {
 			continue
 		}
 		left := preemption.DefaultOrders()
+		if w.Costs {
+			left = append(left, preemption.LowestCost)
+		}
 		for range 1 + w.Choose(5) {
 			i := w.Choose(len(left))
 			e.Orders = append(e.Orders, left[i])

@@ -37,6 +37,12 @@ func Hooks() []Hook {
 				return v.Pods[0].Labels["app"] != "y"
 			}
 		}},
+		{"AnyPriority", func(e *preemption.Evaluator) {
+			e.AnyPriority = true
+			e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+				return v.Pods[0].Labels["app"] != "z"
+			}
+		}},
 		{"Accept by number", func(e *preemption.Evaluator) { e.Accept = fewer }},
 		{"Accept by label", func(e *preemption.Evaluator) { e.Accept = steady }},
 		{"Compare reversed", func(e *preemption.Evaluator) {
@@ -57,6 +63,13 @@ func Hooks() []Hook {
 		{"built-in orders reordered", func(e *preemption.Evaluator) {
 			e.Orders = []preemption.Order{preemption.LowestPrioritySum, preemption.LatestStart, preemption.FewestViolations}
 		}},
+		{"cost first", func(e *preemption.Evaluator) {
+			e.Orders = slices.Insert(preemption.DefaultOrders(), 0, preemption.LowestCost)
+		}},
+		{"cost third", func(e *preemption.Evaluator) {
+			e.Orders = slices.Insert(preemption.DefaultOrders(), 2, preemption.LowestCost)
+		}},
+		{"custom order after cost", orders(append(preemption.DefaultOrders(), preemption.LowestCost)...)},
 		{"VictimsBest", func(e *preemption.Evaluator) { e.Victims = preemption.VictimsBest }},
 		{"BudgetsExact", func(e *preemption.Evaluator) { e.Budgets = preemption.BudgetsExact }},
 		{"BudgetsRespected", func(e *preemption.Evaluator) { e.Budgets = preemption.BudgetsRespected }},

@@ -57,7 +57,7 @@ func (w *World) Touched(p *preemption.Pod) *preemption.Pod {
 	k, drawn := *p, w.Pod(p.Name)
 	switch w.Choose(10) {
 	case 0:
-		k.Labels = drawn.Labels
+		k.Labels, k.Cost = drawn.Labels, drawn.Cost
 	case 1, 2:
 		k.Requests = w.touchedAmounts(k.Requests, drawn.Requests)
 	case 3:

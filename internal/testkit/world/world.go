@@ -48,10 +48,12 @@ func (c *byteChooser) Choose(n int) int {
 // A World makes objects and events, and remembers the names it has given.
 type World struct {
 	Chooser
-	Extend bool     // extended resources beyond what the engine has columns for
-	Nodes  []string // the names of the nodes made
-	pods   []podName
-	serial int
+	Extend  bool     // extended resources beyond what the engine has columns for
+	Costs   bool     // pods have costs
+	Tenants bool     // State has queues and elastic groups
+	Nodes   []string // the names of the nodes made
+	pods    []podName
+	serial  int
 }
 
 type podName struct{ namespace, name string }
@@ -140,6 +142,12 @@ func (w *World) Pod(name string) *preemption.Pod {
 	if w.OneIn(6) {
 		p.Termination = Pick(w, preemption.TerminatingByPreemption, preemption.TerminatingOther)
 	}
+	if w.Costs {
+		p.Cost = w.cost()
+	}
+	if w.Tenants {
+		p.Queue = w.queueFor(p.Group)
+	}
 	return p
 }
 
@@ -218,11 +226,15 @@ func (w *World) Budget(name string) *preemption.PodDisruptionBudget {
 
 // PodGroup makes a group, perhaps with a parent.
 func (w *World) PodGroup(namespace, name string) *preemption.PodGroup {
-	return &preemption.PodGroup{
+	g := &preemption.PodGroup{
 		Namespace: namespace, Name: name, Priority: w.Priority(),
 		DisruptionMode: Pick(w, preemption.DisruptAll, preemption.DisruptAll, preemption.DisruptSingle),
 		Parent:         Pick(w, "", "", "c0", "c1"),
 	}
+	if w.Tenants {
+		g.MinCount = w.Choose(3)
+	}
+	return g
 }
 
 // CompositePodGroup makes a composite group, perhaps its own ancestor.
@@ -250,6 +262,9 @@ func (w *World) State(r preemption.Release) preemption.ClusterState {
 			s.CompositePodGroups = append(s.CompositePodGroups, w.CompositePodGroup(ns, fmt.Sprint("c", i)))
 		}
 	}
+	if w.Tenants {
+		s.Queues = w.queues()
+	}
 	for i := range w.Choose(48) {
 		s.Pods = append(s.Pods, w.enter(w.Resident(fmt.Sprint("p", i))))
 	}
@@ -264,6 +279,9 @@ func (w *World) Change(c *preemption.Cluster) {
 	if w.OneIn(2) {
 		w.Touch(c)
 		return
+	}
+	if w.Tenants && w.OneIn(16) {
+		_ = c.SetQueue(w.queue(Pick(w, "org", "a", "b", "c", "old")))
 	}
 	known := w.Known(c)
 	switch w.Choose(16) {
