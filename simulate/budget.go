@@ -210,7 +210,7 @@ func (s *Simulation) judge(victims []*life, at, seen int) int {
 		before := len(s.violations)
 		for _, b := range v.budgets {
 			s.touch(b) // the cluster charges it, which a recount takes back
-			if b.disrupted[v.pod.Name] || v.condition&(Unready|Failing|Static) != 0 {
+			if b.disrupted[v.pod.Name] || v.condition&(Unready|Failing|Static) != 0 || v.obstacle != "" {
 				continue
 			}
 			if taken[b]++; b.allowed < 1 {
@@ -248,6 +248,7 @@ func (s *Simulation) setHealth(l *life, healthy bool) {
 	}
 	l.healthy = healthy
 	s.change(l, 0, step(healthy))
+	l.workload.countHealthy(step(healthy))
 	s.notify(l.workload)
 	for _, b := range l.budgets {
 		b.observed, b.lost = false, b.lost || !healthy

@@ -23,6 +23,13 @@ type Hooks struct {
 	// Bind is called before a pod is bound, Remove after one is gone.
 	Bind   func(c *preemption.Cluster, p *preemption.Pod, n *preemption.Node) error
 	Remove func(p *preemption.Pod) error
+	// Obstacle says why a bound pod cannot start, or "" if it can. It is asked after Bind and
+	// about pods that are [Starting], and again whenever a pod is gone. Until the answer is ""
+	// the pod holds its capacity and is not healthy.
+	Obstacle func(p *preemption.Pod, node string) string
+	// Direct reports whether a pending pod bypasses the scheduler, as with spec.nodeName. It is
+	// then tried before all others. Configure has to confine it to its node.
+	Direct func(p *preemption.Pod) bool
 }
 
 // A Decision is one scheduling cycle. Cluster is valid only during the call of the hook.
@@ -41,11 +48,12 @@ type Decision struct {
 type Condition uint8
 
 const (
-	Unready Condition = 1 << iota // bound, but never healthy
-	Failing                       // healthy until the start, as when its node is lost then
-	Stuck                         // once deleted, it never finishes terminating
-	Static                        // evicting it only replaces its mirror pod and frees nothing
-	Held                          // pending, but never tried; it keeps its nomination
+	Unready  Condition = 1 << iota // bound, but never healthy
+	Failing                        // healthy until the start, as when its node is lost then
+	Stuck                          // once deleted, it never finishes terminating
+	Static                         // evicting it only replaces its mirror pod and frees nothing
+	Held                           // pending, but never tried; it keeps its nomination
+	Starting                       // bound, and healthy once [Hooks.Obstacle] lets it start
 )
 
 // A Refusal is an arriving pod that [Hooks.Admit] refused.

@@ -66,14 +66,31 @@ func (s *Simulation) bind(l *life, node string) error {
 	if released || s.evaluator.Filters != nil || s.needNeighbours {
 		s.wake() // its claim on another node is gone, or a filter may like the new neighbour
 	}
+	s.start(l)
+	return nil
+}
 
+// start makes a bound pod healthy, at once or after its delay, unless it has an obstacle.
+func (s *Simulation) start(l *life) {
+	p := s.cluster.Pod(l.pod.Namespace, l.pod.Name)
+	if hook := s.world.Hooks.Obstacle; hook != nil {
+		before := l.obstacle
+		l.obstacle = hook(p, l.node)
+		if l.obstacle != "" {
+			s.obstructed = append(s.obstructed, l)
+			if l.obstacle != before {
+				s.note(Event{Kind: Waits, Pod: l.pod, Node: l.node, Reason: l.obstacle})
+			}
+			return
+		}
+	}
 	delay := time.Duration(0)
 	if s.world.Healthy != nil {
-		delay = s.world.Healthy(&p)
+		delay = s.world.Healthy(p)
 	}
 	if delay <= 0 {
 		s.setHealth(l, true)
-		return nil
+		return
 	}
 	l.end = &item{at: s.now + delay, moment: momentHealthy, name: l.pod.String(), do: func() error {
 		l.end = nil
@@ -82,7 +99,17 @@ func (s *Simulation) bind(l *life, node string) error {
 		return nil
 	}}
 	s.agenda.add(l.end)
-	return nil
+}
+
+// retryStarts starts the bound pods whose obstacles are gone.
+func (s *Simulation) retryStarts() {
+	waiting := s.obstructed
+	s.obstructed = nil
+	for _, l := range waiting {
+		if l.phase == phaseBound {
+			s.start(l)
+		}
+	}
 }
 
 // terminate lets a pod go when its grace period is over, and creates what comes
@@ -132,8 +159,11 @@ func (s *Simulation) remove(l *life) error {
 	}
 	s.refused = nil
 	if hook := s.world.Hooks.Remove; hook != nil {
-		return hook(l.pod)
+		if err := hook(l.pod); err != nil {
+			return err
+		}
 	}
+	s.retryStarts()
 	return nil
 }
 

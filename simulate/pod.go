@@ -91,8 +91,9 @@ type life struct {
 
 	successor Recreation // while it terminates
 	condition Condition
-	outdated  bool // of an earlier template of its workload
-	counted   bool // as a failure of its Job
+	obstacle  string // why it is bound and does not start
+	outdated  bool   // of an earlier template of its workload
+	counted   bool   // as a failure of its Job
 }
 
 // none is the index of no preemption.
@@ -108,7 +109,7 @@ func (s *Simulation) life(p *preemption.Pod) *life {
 	l.phase, l.node = phaseBound, p.NodeName
 	l.wanted = p.Termination == preemption.NotTerminating // and counted, by populate
 	l.condition = s.condition(p)
-	l.healthy = l.wanted && l.condition&Unready == 0
+	l.healthy = l.wanted && l.condition&(Unready|Starting) == 0
 	s.sum += l.fingerprint()
 	return l
 }

@@ -50,8 +50,10 @@ type Report struct {
 	Broken []BrokenBudget
 	// Workloads that failed or lack pods, by name.
 	Workloads []WorkloadReport
-	Blocked   []Blocked
-	Refusals  []Refusal
+	// Down are the workloads that lost all their healthy pods at once, however briefly, by name.
+	Down     []*Workload
+	Blocked  []Blocked
+	Refusals []Refusal
 
 	simulation *Simulation
 }
@@ -90,6 +92,8 @@ type PodReport struct {
 	State  State
 	Node   string
 	Reason string // why it is pending, or why its workload does not replace it
+	// Bound says that it is pending although it is bound to Node; see [Hooks.Obstacle].
+	Bound bool
 	// Deleted is the reason of the last Deleted event about it, "" if there is none.
 	Deleted  string
 	Workload *Workload // nil if it is no member of one
@@ -184,11 +188,14 @@ func (s *Simulation) Report() *Report {
 	}
 	for _, w := range s.workloads {
 		if w.failure != "" || w.missing > 0 {
-			r.Workloads = append(r.Workloads, WorkloadReport{w.Workload, w.failure != "", max(w.missing, 0), w.reason()})
+			r.Workloads = append(r.Workloads, w.report())
+		}
+		if w.down {
+			r.Down = append(r.Down, w.Workload)
 		}
 	}
 	for _, n := range s.lines {
-		if n.asked || len(n.evictions) > 0 || n.departed || n.last.phase == phaseGone || n.last.phase == phaseTerminating {
+		if n.asked || len(n.evictions) > 0 || n.departed || n.last.phase == phaseGone || n.last.phase == phaseTerminating || n.last.obstacle != "" {
 			r.Pods = append(r.Pods, s.reportOn(n))
 		}
 	}
@@ -248,6 +255,8 @@ func (s *Simulation) reportOn(n *line) PodReport {
 	switch {
 	case n.departed:
 		p.State, p.Node = Departed, ""
+	case l.phase == phaseBound && l.obstacle != "":
+		p.State, p.Reason, p.Bound = Pending, l.obstacle, true
 	case l.phase == phaseBound:
 		p.State = Running
 	case l.phase == phasePending:
@@ -337,11 +346,26 @@ func (r *Report) EvictedOften() []PodReport {
 // preemption does not help. It looks at every node and has to be called before
 // the simulation is played on.
 func (r *Report) Why(ctx context.Context, p *PodReport) (*preemption.Examination, error) {
+	d, err := r.Retry(p)
+	if err != nil {
+		return nil, err
+	}
+	return d.Evaluator.Examine(ctx, d.Cluster, d.Pods[0])
+}
+
+// Cluster returns the cluster as it is now. It must not be modified.
+func (r *Report) Cluster() *preemption.Cluster { return r.simulation.cluster }
+
+// Retry returns the inputs of the next scheduling cycle of a pod that waits for a node, without a
+// result. They are valid until the simulation is played on, and must not be modified.
+func (r *Report) Retry(p *PodReport) (Decision, error) {
 	s := r.simulation
 	l := s.lives[nameOf(p.Now)]
 	if l == nil || l.phase != phasePending {
-		return nil, fmt.Errorf("simulate: pod %s is not pending", p.Now)
+		return Decision{}, fmt.Errorf("simulate: pod %s is not pending", p.Now)
 	}
-	e := s.evaluatorFor(l)
-	return e.Examine(ctx, s.cluster, s.cluster.Pod(p.Now.Namespace, p.Now.Name))
+	return Decision{
+		At: s.now, Cluster: s.cluster, Evaluator: s.evaluatorFor(l),
+		Pods: []*preemption.Pod{s.cluster.Pod(p.Now.Namespace, p.Now.Name)}, Originals: []*preemption.Pod{l.original},
+	}, nil
 }

@@ -59,6 +59,7 @@ type Simulation struct {
 	dirty      []*controller // to be synced
 	refused    []*controller // to be synced when a pod is gone
 	reacting   bool          // the controllers are on the agenda
+	obstructed []*life       // to be started when a pod is gone
 	requests   []*request
 	refusals   []Refusal
 	serial     int
@@ -197,15 +198,18 @@ func (s *Simulation) countBound(p *preemption.Pod) {
 		g.bound, g.node = g.bound+1, p.NodeName
 	}
 	o, condition, healthy := s.owner(p), s.condition(p), 1
-	if condition&Unready != 0 {
+	if condition&(Unready|Starting) != 0 {
 		healthy = 0
 	}
 	o.count(1, healthy)
 	for _, b := range s.budgetsOver(p) {
 		b.count(o, 1, healthy)
 	}
-	if condition&Failing != 0 {
+	switch {
+	case condition&Failing != 0:
 		s.setHealth(s.life(p), false)
+	case condition&Starting != 0:
+		s.start(s.life(p))
 	}
 }
 

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -51,6 +52,9 @@ func (s *Simulation) enqueue(l *life) {
 		return
 	}
 	l.task = &task{priority: l.pod.Priority, queued: s.now, serial: s.nextSerial(), uid: l.pod.UID, name: l.pod.String(), members: []*life{l}}
+	if direct := s.world.Hooks.Direct; direct != nil && direct(l.pod) {
+		l.task.priority = math.MaxInt32
+	}
 	s.schedule(l.task, s.now)
 }
 
@@ -206,7 +210,7 @@ func (s *Simulation) evaluatorFor(l *life) preemption.Evaluator {
 	known := e.Statuses
 	e.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
 		if n.Name != l.onlyOn {
-			return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"it is for another node"}}, true
+			return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were not the pod's target node"}}, true
 		}
 		if known == nil {
 			return preemption.Status{}, false

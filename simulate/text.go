@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -90,13 +91,13 @@ func (r *Report) writeReasons(ctx context.Context, b *strings.Builder, as naming
 		if p.State != Pending {
 			continue
 		}
-		x, err := r.Why(ctx, p)
-		if err != nil {
-			return err
-		}
-		reason := x.Message()
-		if reason == "" {
-			reason = p.Reason
+		reason := p.Reason
+		if !p.Bound {
+			x, err := r.Why(ctx, p)
+			if err != nil {
+				return err
+			}
+			reason = cmp.Or(x.Message(), reason)
 		}
 		if reasons[reason] == nil {
 			order = append(order, reason)

@@ -66,6 +66,9 @@ type WorkloadReport struct {
 	Failed   bool
 	Missing  int // pods of the current template that are never created
 	Reason   string
+	// WaitsFor is the member whose readiness or termination the controller waits for, if that is
+	// the reason.
+	WaitsFor *preemption.Pod
 }
 
 // A controller is the state of a Workload.
@@ -78,6 +81,8 @@ type controller struct {
 	serial  int    // of the last pod name
 	refusal string // why the last pod could not be created
 	missing int
+	healthy int  // members
+	down    bool // it lost its last healthy member while it wanted one
 
 	oldReplicas, newReplicas int // a Deployment's ReplicaSets
 
@@ -97,6 +102,16 @@ func (w *controller) slotted() bool {
 	return w.Owner.Kind == "StatefulSet" || w.Owner.Kind == "DaemonSet"
 }
 
+// countHealthy adds to the healthy members of a workload, which may be nil.
+func (w *controller) countHealthy(n int) {
+	if w == nil {
+		return
+	}
+	w.healthy += n
+	wantsPods := w.Replicas > 0 || len(w.Slots) > 0
+	w.down = w.down || w.healthy == 0 && wantsPods
+}
+
 // addWorkloads indexes the members and queues the workloads that have something to do.
 func (s *Simulation) addWorkloads() error {
 	s.membership = make(map[name]membership)
@@ -114,6 +129,9 @@ func (s *Simulation) addWorkloads() error {
 				w.oldReplicas++
 			default:
 				w.newReplicas++
+			}
+			if p.NodeName != "" && p.Termination == preemption.NotTerminating && s.condition(p)&(Unready|Starting) == 0 {
+				w.healthy++
 			}
 			s.membership[n] = membership{w, m}
 		}
@@ -146,6 +164,9 @@ func (s *Simulation) runControllers() error {
 		batch := s.dirty
 		s.dirty = nil
 		slices.SortStableFunc(batch, compareWorkloads)
+		if s.world.ReverseControllers {
+			slices.Reverse(batch)
+		}
 		for _, w := range batch {
 			w.dirty = false
 			if err := s.sync(w); err != nil {
@@ -291,5 +312,35 @@ func (s *Simulation) abandon(w *controller, unwanted func(*line) bool) {
 
 // reason says why the workload does not create a pod that it lacks.
 func (w *controller) reason() string {
-	return cmp.Or(w.failure, w.refusal, "its controller waits for other pods to become ready or to terminate")
+	switch l := w.awaited(); {
+	case l == nil:
+		return cmp.Or(w.failure, w.refusal, "its controller waits for other pods to become ready or to terminate")
+	case l.phase == phaseTerminating:
+		return fmt.Sprintf("its controller waits for pod %s to terminate", l.pod)
+	default:
+		return fmt.Sprintf("its controller waits for pod %s to become ready", l.pod)
+	}
+}
+
+// awaited returns the unhealthy member that holds the controller up, or nil. Of several it is the
+// first by name, shorter names first, which is a StatefulSet's lowest ordinal.
+func (w *controller) awaited() *life {
+	if w.failure != "" || w.refusal != "" {
+		return nil
+	}
+	unhealthy := slices.DeleteFunc(slices.Clone(w.members), func(l *life) bool { return l.healthy || l.phase == phaseGone })
+	if len(unhealthy) == 0 {
+		return nil
+	}
+	return slices.MinFunc(unhealthy, func(a, b *life) int {
+		return cmp.Or(len(a.pod.Name)-len(b.pod.Name), comparePods(a.pod, b.pod))
+	})
+}
+
+func (w *controller) report() WorkloadReport {
+	r := WorkloadReport{Workload: w.Workload, Failed: w.failure != "", Missing: max(w.missing, 0), Reason: w.reason()}
+	if l := w.awaited(); l != nil {
+		r.WaitsFor = l.pod
+	}
+	return r
 }

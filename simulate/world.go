@@ -73,7 +73,10 @@ type World struct {
 	// QueueOrder sorts the cluster's pending pods of equal priority; later pods queue in the
 	// order of their creation. With nil, pods of one instant queue by UID and name.
 	QueueOrder func(a, b *preemption.Pod) int
-	Hooks      Hooks
+	// ReverseControllers lets workloads that react at the same time do so in descending order of
+	// their names, not ascending. Real controllers run concurrently, so either can happen.
+	ReverseControllers bool
+	Hooks              Hooks
 }
 
 // A Policy is a way to decide.
