@@ -66,7 +66,20 @@ type WorkloadHistory struct {
 type Audit struct {
 	metav1.TypeMeta `json:",inline"`
 	Findings        []Finding `json:"findings"`
-	Warnings        []string  `json:"warnings,omitempty"`
+	// Checked counts the objects that were looked at.
+	Checked *Checked `json:"checked,omitempty"`
+	// OnlyNew says that a manifest was given, and Known counts the findings that are left out
+	// because the cluster has them without it too.
+	OnlyNew  bool     `json:"onlyNew,omitempty"`
+	Known    int      `json:"known,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Checked is the scope of an audit.
+type Checked struct {
+	Pods    int `json:"pods"`
+	Budgets int `json:"budgets"`
+	Classes int `json:"classes"`
 }
 
 // The severities of findings.
@@ -113,6 +126,8 @@ type EvictionRisk struct {
 	Budgets []Budget `json:"budgets"`
 	// Preemptors are the pending pods that could evict it now.
 	Preemptors []Preemptor `json:"preemptors"`
+	// NotTried counts the pending pods of higher priority that the scheduler does not try now.
+	NotTried int `json:"notTried,omitempty"`
 	// Protection says what speaks for it and what does not, in sentences.
 	Protection []string `json:"protection"`
 	Warnings   []string `json:"warnings,omitempty"`
@@ -142,8 +157,10 @@ type Capacity struct {
 	Free           int `json:"free"`
 	WithPreemption int `json:"withPreemption"`
 	// Bounded: the count was ended there, and more would fit.
-	Bounded bool           `json:"bounded,omitempty"`
-	Nodes   []NodeCapacity `json:"nodes"`
+	Bounded bool `json:"bounded,omitempty"`
+	// Cause says why the next pod would not run, unless the count is bounded.
+	Cause string         `json:"cause,omitempty"`
+	Nodes []NodeCapacity `json:"nodes"`
 	// Victims are the pods that would go, in the order in which they do.
 	Victims       []Victim `json:"victims"`
 	PDBViolations int      `json:"pdbViolations"`

@@ -21,9 +21,11 @@ type WorkloadOutcome struct {
 	Pending    int    `json:"pending"`          // at the end
 	Lost       int    `json:"lost"`             // are gone or stuck, and not replaced
 	Removed    int    `json:"removed"`          // by a rollout or scale-down
-	NotCreated int    `json:"notCreated"`       // because of a quota, or of pods that come first
+	NotCreated int    `json:"notCreated"`       // because they are refused, or other pods come first
 	Failed     bool   `json:"failed,omitempty"` // a Job
 	Reason     string `json:"reason,omitempty"`
+	// Down says that it loses all its ready replicas at once, however briefly.
+	Down bool `json:"down,omitempty"`
 }
 
 // A BrokenBudget is a PDB that loses a pod which it needs.
@@ -34,7 +36,7 @@ type BrokenBudget struct {
 	// the end. Neither is known for a PDB whose status cannot be computed.
 	Shortfall int  `json:"shortfall,omitempty"`
 	Lasts     bool `json:"lasts,omitempty"`
-	// Race says that a preemptor saw an allowance that another had already used.
+	// Race says that it holds, or ends otherwise, if the control plane acts in another order.
 	Race bool `json:"race,omitempty"`
 }
 

@@ -48,7 +48,10 @@ type Explanation struct {
 	State string `json:"state,omitempty"`
 	// StateReason says why the pod is not tried, or what is stuck.
 	StateReason string `json:"stateReason,omitempty"`
-	Outcome     string `json:"outcome"`
+	// Cause says why the pod does not run. It is also set if the scheduler finds a node but the
+	// pod cannot start there.
+	Cause   string `json:"cause,omitempty"`
+	Outcome string `json:"outcome"`
 	// Reason says why not, for the outcome ineligible.
 	Reason string `json:"reason,omitempty"`
 	// Node is the node to clear; for the outcome fits, the first that fits.

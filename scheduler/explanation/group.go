@@ -26,6 +26,7 @@ type GroupDecision struct {
 	MinCount    int    `json:"minCount"`
 	State       string `json:"state"`
 	StateReason string `json:"stateReason,omitempty"`
+	Cause       string `json:"cause,omitempty"`
 	Outcome     string `json:"outcome"`
 	Reason      string `json:"reason,omitempty"`
 	// Assignments say where each pending member goes, in the order in which they are

@@ -78,6 +78,8 @@ type SimulatedPod struct {
 	State  string `json:"state"`
 	Node   string `json:"node,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	// Cause says why it is pending. It has a Node too if it is bound there and cannot start.
+	Cause string `json:"cause,omitempty"`
 	// Deleted says why it was deleted, other than by preemption.
 	Deleted string `json:"deleted,omitempty"`
 	// FirstPlaced is when it first got a node, nil if it never did or had one at the

@@ -182,7 +182,7 @@ const (
 func (a *admission) namespace() error {
 	all := a.contents.Plugins.Namespaces
 	if len(all) == 0 {
-		a.missing("Namespaces", "a node selector or tolerations of the new pod's namespace were not applied")
+		a.missing("Namespaces", "the Pod Security level, node selector and tolerations of the new pod's namespace were not applied")
 		return nil
 	}
 	i := slices.IndexFunc(all, func(n *v1.Namespace) bool { return n.Name == a.pod.Namespace })

@@ -17,6 +17,7 @@ import (
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 )
 
 // A check looks for one kind of finding.
@@ -46,6 +47,7 @@ func Run(c *dump.Contents, now time.Time, wanted func(namespace string, labels m
 	out := &explanation.Audit{
 		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.AuditKind},
 		Findings: []explanation.Finding{},
+		Checked:  &explanation.Checked{Pods: len(a.shown()), Budgets: len(a.shownBudgets()), Classes: len(c.Cluster.PriorityClasses)},
 	}
 	for _, check := range checks {
 		check.look(a, func(problem string, objects ...string) {
@@ -71,22 +73,24 @@ type auditor struct {
 	pods    []*v1.Pod // that run or will
 	classes map[string]*schedulingv1.PriorityClass
 	// Priorities as the API server would have stored them.
-	priority map[*v1.Pod]int32
-	budgets  map[*v1.Pod][]*policyv1.PodDisruptionBudget
-	covered  map[*policyv1.PodDisruptionBudget][]*v1.Pod
-	siblings map[string][]*v1.Pod // by controller
-	lowest   int32                // of all pods on nodes
-	highest  int32
+	priority   map[*v1.Pod]int32
+	budgets    map[*v1.Pod][]*policyv1.PodDisruptionBudget
+	covered    map[*policyv1.PodDisruptionBudget][]*v1.Pod
+	siblings   map[string][]*v1.Pod // by controller
+	unscalable map[string][]*v1.Pod // by namespace; finished ones too
+	lowest     int32                // of all pods on nodes
+	highest    int32
 }
 
 func newAuditor(c *dump.Contents, now time.Time, wanted func(string, map[string]string) bool) *auditor {
 	a := &auditor{
 		Contents: c, now: now, wanted: wanted,
-		classes:  make(map[string]*schedulingv1.PriorityClass),
-		priority: make(map[*v1.Pod]int32),
-		budgets:  make(map[*v1.Pod][]*policyv1.PodDisruptionBudget),
-		covered:  make(map[*policyv1.PodDisruptionBudget][]*v1.Pod),
-		siblings: make(map[string][]*v1.Pod),
+		classes:    make(map[string]*schedulingv1.PriorityClass),
+		priority:   make(map[*v1.Pod]int32),
+		budgets:    make(map[*v1.Pod][]*policyv1.PodDisruptionBudget),
+		covered:    make(map[*policyv1.PodDisruptionBudget][]*v1.Pod),
+		siblings:   make(map[string][]*v1.Pod),
+		unscalable: make(map[string][]*v1.Pod),
 	}
 	for _, class := range c.Cluster.PriorityClasses {
 		a.classes[class.Name] = class
@@ -95,6 +99,9 @@ func newAuditor(c *dump.Contents, now time.Time, wanted func(string, map[string]
 	first := true
 	byNamespace := make(map[string][]*v1.Pod)
 	for _, p := range c.Cluster.Pods {
+		if o := metav1.GetControllerOfNoCopy(p); o != nil && !workload.Scalable(o.Kind) {
+			a.unscalable[p.Namespace] = append(a.unscalable[p.Namespace], p)
+		}
 		if kube.Finished(p) {
 			continue
 		}

@@ -1,12 +1,14 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
@@ -35,8 +37,20 @@ var budgetChecks = []check{
 		fix: "allow a disruption (maxUnavailable: 1, or a minAvailable below the number of replicas), and raise the priority of what must not go",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, b := range a.shownBudgets() {
-				if why := neverAllows(b); why != "" && len(a.covered[b]) > 0 {
+				if why := neverAllows(b, len(a.covered[b])); why != "" && len(a.covered[b]) > 0 {
 					found(fmt.Sprintf("budget %s can never allow a disruption: %s", budgetName(b), why), budget(b))
+				}
+			}
+		},
+	},
+	{
+		id: "budget-cannot-be-computed", severity: explanation.SeverityWarning,
+		why: "the disruption controller fails on it and allows no disruption, so drains hang; maxUnavailable and percentages need the replicas of every selected pod's controller, which Jobs and DaemonSets do not have",
+		fix: "narrow the selector so that it leaves such pods out, finished ones too, or use a minAvailable that is a number",
+		look: func(a *auditor, found func(string, ...string)) {
+			for _, b := range a.shownBudgets() {
+				if why := a.incomputable(b); why != "" {
+					found(fmt.Sprintf("the status of budget %s cannot be computed: %s", budgetName(b), why), budget(b))
 				}
 			}
 		},
@@ -115,8 +129,8 @@ var budgetChecks = []check{
 }
 
 // neverAllows says why the budget can allow no disruption even if all of its pods
-// are healthy, "" if it can.
-func neverAllows(b *policyv1.PodDisruptionBudget) string {
+// are healthy, "" if it can. Without a status it expects the pods that it covers.
+func neverAllows(b *policyv1.PodDisruptionBudget, covered int) string {
 	if x := b.Spec.MaxUnavailable; x != nil {
 		if n, err := intstr.GetScaledValueFromIntOrPercent(x, 100, true); err == nil && n == 0 {
 			return "maxUnavailable is " + x.String()
@@ -132,9 +146,29 @@ func neverAllows(b *policyv1.PodDisruptionBudget) string {
 			return "minAvailable is " + x.String()
 		}
 	}
-	expected := int(b.Status.ExpectedPods)
+	expected := cmp.Or(int(b.Status.ExpectedPods), covered)
 	if n, err := intstr.GetScaledValueFromIntOrPercent(x, expected, true); err == nil && expected > 0 && n >= expected {
 		return fmt.Sprintf("minAvailable is %s of %s", x.String(), plural(expected, "pod"))
+	}
+	return ""
+}
+
+// incomputable says why the disruption controller fails on a PDB, or will, and is "" otherwise.
+func (a *auditor) incomputable(b *policyv1.PodDisruptionBudget) string {
+	least := b.Spec.MinAvailable
+	needsScale := b.Spec.MaxUnavailable != nil || least != nil && least.Type == intstr.String
+	if selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector); err == nil && needsScale {
+		for _, p := range a.unscalable[b.Namespace] {
+			if selector.Matches(labels.Set(p.Labels)) {
+				owner := metav1.GetControllerOfNoCopy(p)
+				return fmt.Sprintf("it selects pod %s of %s %s, which has no scale", p.Name, owner.Kind, owner.Name)
+			}
+		}
+	}
+	for _, c := range b.Status.Conditions {
+		if c.Reason == policyv1.SyncFailedReason {
+			return "SyncFailed: " + c.Message
+		}
 	}
 	return ""
 }

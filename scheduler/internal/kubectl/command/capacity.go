@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"k8s.io/utils/ptr"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -80,11 +81,11 @@ func (o *capacityOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	pod, copies, err := o.pods(s)
+	plan, copies, err := o.pods(s)
 	if err != nil {
 		return err
 	}
-	c, err := explain.Capacity(ctx, s, pod, copies)
+	c, err := explain.Capacity(ctx, s, plan.Index, plan.Sample(), copies)
 	if err != nil {
 		return err
 	}
@@ -109,27 +110,28 @@ func (o *capacityOptions) validate() error {
 	return o.source.validate()
 }
 
-// pods returns the shape, and as many pods of it as are counted at most.
-func (o *capacityOptions) pods(s *situation.Situation) (pod *preemption.Pod, copies []*preemption.Pod, err error) {
+// pods returns a plan whose sample is the shape, and as many pods of it as are counted at most.
+func (o *capacityOptions) pods(s *situation.Situation) (*workload.Plan, []*preemption.Pod, error) {
 	changes, err := o.changes(s)
 	if err != nil {
 		return nil, nil, err
 	}
 	if o.podFile == "" {
-		if pod, err = o.requesting(s); err == nil {
+		pod, err := o.requesting(s)
+		if err == nil {
 			pod, err = s.ApplyAll(changes, pod)
 		}
 		if err != nil {
 			return nil, nil, err
 		}
-		return pod, workload.Copies(s, pod, o.most), nil
+		return &workload.Plan{Index: workload.NewIndex(s), Pods: []*preemption.Pod{pod}}, workload.Copies(s, pod, o.most), nil
 	}
 	plan, err := workload.NewPlan(s, 1, changes)
 	if err != nil {
 		return nil, nil, err
 	}
-	copies, err = plan.Series(o.most)
-	return plan.Sample(), copies, err
+	copies, err := plan.Series(o.most)
+	return plan, copies, err
 }
 
 // changes set the priority.
@@ -145,7 +147,7 @@ func (o *capacityOptions) changes(s *situation.Situation) ([]situation.Change, e
 	}
 	c, err := situation.ParseChange(text)
 	if err != nil {
-		return nil, fmt.Errorf("--priority: %q is no priority", o.priority)
+		return nil, fmt.Errorf("--priority: %q: want a 32-bit integer such as 1000, or give --class", o.priority)
 	}
 	return []situation.Change{c}, nil
 }
@@ -153,9 +155,14 @@ func (o *capacityOptions) changes(s *situation.Situation) ([]situation.Change, e
 // requesting returns a pod with the --requests. Quotas may ask for limits, which equal them.
 func (o *capacityOptions) requesting(s *situation.Situation) (*preemption.Pod, error) {
 	zero := int32(0)
+	// The question is about capacity, so the pod meets the strictest Pod Security level.
+	restricted := &v1.SecurityContext{
+		RunAsNonRoot: ptr.To(true), AllowPrivilegeEscalation: ptr.To(false),
+		Capabilities: &v1.Capabilities{Drop: []v1.Capability{"ALL"}}, SeccompProfile: &v1.SeccompProfile{Type: v1.SeccompProfileTypeRuntimeDefault},
+	}
 	p := &v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: o.defaultNamespace(), Name: "pod", UID: "capacity"},
-		Spec:       v1.PodSpec{Priority: &zero, Containers: []v1.Container{{Name: "main"}}},
+		Spec:       v1.PodSpec{Priority: &zero, Containers: []v1.Container{{Name: "main", SecurityContext: restricted}}},
 	}
 	pod, err := s.Add(p)
 	if err != nil {

@@ -135,7 +135,7 @@ func TestModel(t *testing.T) {
 	}
 	beta := func(pdb string) string { return strings.Replace(pdb, "policy/v1", "policy/v1beta1", 1) }
 	runCases(t, []commandCase{
-		{"race", burst, "", "simulate", 0, `1 PDB broken:\n  default/web \(does not recover; a race\)`},
+		{"a burst breaks a PDB", burst, "", "simulate", 0, `1 PDB broken:\n  default/web \(does not recover\)`},
 		{"no race with a policy", burst, "", "simulate --budgets respected -o name", 0, "^pod/batch-1\npod/web-a\nW"},
 		{"the plugin's budgets", burst, "", "simulate -o name" + ours("budgets: Respected"), 0, "^pod/batch-1\npod/web-a\nW"},
 		{"priority over budgets", burst, "", "simulate" + ours("budgets: Respected, violateBudgetsFromPriority: 1"), 0, "1 PDB broken"},

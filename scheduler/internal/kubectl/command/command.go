@@ -90,7 +90,7 @@ the cluster serves them. Missing resource types produce warnings.`
 // dumpCommand is continued at the margin: a space would end the list of types.
 const dumpCommand = `kubectl get -A -o json nodes,pods,pdb,priorityclasses,namespaces,limitranges,\
 runtimeclasses,pvc,pv,storageclasses,csinodes,csidrivers,csistoragecapacities,\
-volumeattachments,resourcequotas,deploy,rs,sts,ds,jobs,events > dump.json`
+volumeattachments,resourcequotas,deploy,rs,sts,ds,jobs,hpa,events > dump.json`
 
 // New returns the command.
 func New(streams genericiooptions.IOStreams) *cobra.Command {

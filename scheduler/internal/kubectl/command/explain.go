@@ -38,8 +38,8 @@ by simulate, and each row tells how a pod ends.
 ` + whatIfHelp + `
 
 Exit codes: 0 if the pod fits or would preempt, 1 if not (also while it waits for
-terminating pods), 2 on errors, 3 if the scheduler does not try it. For several
-pods: 0 if all of them get a node, else 1.`
+terminating pods, or if it cannot start), 2 on errors, 3 if the scheduler does not
+try it. For several pods: 0 if all of them are created and run, else 1.`
 
 const explainExamples = `  # A cluster that is built in
   kubectl preemption explain --example
@@ -129,6 +129,13 @@ func (o *explainOptions) run(ctx context.Context, args []string) error {
 	case t.kind != "Pod":
 		return o.explainWorkload(ctx, s, t, cs, out)
 	}
+	if pod := s.Cluster.Pod(t.namespace, t.name); pod != nil && s.CannotStart(pod) != "" {
+		plan, err := o.plan(s, cs, t.namespace)
+		if err != nil {
+			return err
+		}
+		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: func(p *preemption.Pod) bool { return p.String() == pod.String() }}, out)
+	}
 	pod, err := s.Pending(t.namespace, t.name)
 	if err != nil {
 		return err
@@ -163,10 +170,12 @@ func (o *explainOptions) validate(args []string, cs changes) error {
 
 // answer is the exit: nil for yes. A pod that waits has an answer by what the
 // scheduler decides: whether it gives it a node.
-func answer(state, outcome string) error {
+func answer(state, outcome, cause string) error {
 	switch {
 	case state == explanation.StateNotTried:
 		return errNotTried
+	case cause != "":
+		return errNo
 	case outcome == explanation.Fits || outcome == explanation.Preempt:
 		return nil
 	}

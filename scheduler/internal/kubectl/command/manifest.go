@@ -46,11 +46,11 @@ func (o *source) validateManifestFlags() error {
 }
 
 // manifest returns nil without --pod-file.
-func (o *source) manifest() (*dump.Manifest, error) {
+func (o *source) manifest(podsOptional bool) (*dump.Manifest, error) {
 	if o.podFile == "" {
 		return nil, nil
 	}
-	options := dump.ManifestOptions{Namespace: o.defaultNamespace(), Validate: validations[o.validation], Recursive: o.recursive, Stdin: o.In}
+	options := dump.ManifestOptions{Namespace: o.defaultNamespace(), Validate: validations[o.validation], Recursive: o.recursive, Stdin: o.In, PodsOptional: podsOptional}
 	if o.example {
 		options.Namespace = o.namespace()
 	}

@@ -193,7 +193,7 @@ func TestLongQueue(t *testing.T) {
 		_, stdout, _ := run([]byte(dump.String()), append([]string{"explain", "-f", "-", "--all-pending"}, args...)...)
 		return strings.Count(stdout, "\n")
 	}
-	if short, long := count(), count("--steps"); short > 60 || long < 5*short {
+	if short, long := count(), count("--steps"); short > 61 || long < 5*short {
 		t.Errorf("%d lines, %d with --steps", short, long)
 	}
 }

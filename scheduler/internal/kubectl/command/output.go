@@ -76,12 +76,18 @@ func (o *output) print(answer runtime.Object, names []podName, warnings []string
 	return o.object(answer)
 }
 
-// withBlocked adds a blocked drain to the warnings, for formats that do not show it.
-func withBlocked(warnings []string, c explanation.Consequences) []string {
-	if len(c.BlockedEvictions) == 0 {
-		return warnings
+// withProblems adds a blocked drain and refused pods to the warnings, for formats that do not show them.
+func withProblems(warnings []string, c explanation.Consequences) []string {
+	warnings = slices.Clip(warnings)
+	if len(c.BlockedEvictions) > 0 {
+		warnings = append(warnings, fmt.Sprintf("PDBs block the drain: %d of its evictions are refused", len(c.BlockedEvictions)))
 	}
-	return append(slices.Clip(warnings), fmt.Sprintf("PDBs block the drain: %d of its evictions are refused", len(c.BlockedEvictions)))
+	for _, w := range c.Workloads {
+		if w.NotCreated > 0 {
+			warnings = append(warnings, fmt.Sprintf("%s lacks pods: %s", explain.KeyOf(w), w.Reason))
+		}
+	}
+	return warnings
 }
 
 // podName is a pod to name.

@@ -17,20 +17,20 @@ import (
 func (o *explainOptions) explainQueue(ctx context.Context, s *situation.Situation, q explain.Queue, out *output) error {
 	switch {
 	case out.format == "html":
-		return errors.New("-o html is there for one pod")
+		return errors.New("-o html shows a single pod: name one, or choose another output format")
 	case o.minPriority:
 		return errors.New("--min-priority is about one pod, not several")
 	}
 	q.Steps = o.steps && !out.structured()
 	q.Detailed = q.Steps || out.structured() && out.format != "name"
-	reports, list, err := q.Explain(ctx, s)
+	list, err := q.Explain(ctx, s)
 	if err != nil {
 		return err
 	}
-	return o.printList(s, reports, list, out)
+	return o.printList(s, list, out)
 }
 
-func (o *explainOptions) printList(s *situation.Situation, reports []*explain.Report, list *explanation.List, out *output) error {
+func (o *explainOptions) printList(s *situation.Situation, list *explain.Listed, out *output) error {
 	var names []podName
 	for i := range list.Items {
 		names = append(names, victimNames(list.Items[i].Victims)...)
@@ -40,9 +40,9 @@ func (o *explainOptions) printList(s *situation.Situation, reports []*explain.Re
 			names = append(names, podName{v.Namespace, v.Name})
 		}
 	}
-	err := out.print(list, names, withBlocked(list.Warnings, list.Consequences), func() error {
-		for i := 0; o.steps && i < len(reports); i++ {
-			if err := o.text(s).Report(reports[i]); err != nil {
+	err := out.print(list.List, names, withProblems(list.Warnings, list.Consequences), func() error {
+		for i := 0; o.steps && i < len(list.Reports); i++ {
+			if err := o.text(s).Report(list.Reports[i]); err != nil {
 				return err
 			}
 			fmt.Fprintln(o.Out, "\n---")
@@ -52,9 +52,9 @@ func (o *explainOptions) printList(s *situation.Situation, reports []*explain.Re
 	return cmp.Or(err, o.listAnswer(list))
 }
 
-// listAnswer is yes if all pods get a node. The queues of other schedulers count only if
+// listAnswer is yes if all pods are created and run. The queues of other schedulers count only if
 // this one has nothing to try.
-func (o *explainOptions) listAnswer(list *explanation.List) error {
+func (o *explainOptions) listAnswer(list *explain.Listed) error {
 	unplaced := func(e explanation.Explanation) bool {
 		return e.State == explanation.StateNoHelp || e.State == explanation.StateNotTried
 	}
@@ -62,7 +62,7 @@ func (o *explainOptions) listAnswer(list *explanation.List) error {
 		foreign := o.allPending && len(list.Items) > 0 && strings.HasPrefix(x.Reason, situation.OtherScheduler)
 		return !foreign && x.Reason != situation.BeingDeleted
 	}
-	if !explain.AllCreated(list.Consequences) || o.allPending && len(list.BlockedEvictions) > 0 ||
+	if len(list.Short) > 0 || o.allPending && len(list.BlockedEvictions) > 0 ||
 		slices.ContainsFunc(list.Items, unplaced) || slices.ContainsFunc(list.LeftOut, waits) {
 		return errNo
 	}
@@ -70,23 +70,28 @@ func (o *explainOptions) listAnswer(list *explanation.List) error {
 }
 
 // explainPlayed is for one pod whose fate takes more than one cycle to tell: its workload
-// exists, a quota refuses it, or nodes are drained or fail.
+// exists, it is refused, or nodes are drained or fail.
 func (o *explainOptions) explainPlayed(ctx context.Context, s *situation.Situation, q explain.Queue, whatIf *explanation.WhatIf, out *output) error {
 	if out.format == "html" || o.minPriority {
-		return errors.New("-o html and --min-priority are about one scheduling cycle: they do not go with a drain, a failure, a pod that a quota refuses, " +
+		return errors.New("-o html and --min-priority are about one scheduling cycle: they do not go with a drain, a failure, a pod that is refused, " +
 			"or a workload that exists (--replicas 1 asks about one more pod)")
 	}
 	q.Detailed, q.Steps = true, true
-	reports, list, err := q.Explain(ctx, s)
+	list, err := q.Explain(ctx, s)
 	if err != nil {
 		return err
 	}
-	if len(reports) != 1 {
-		return o.printList(s, reports, list, out)
+	if len(list.Reports) != 1 {
+		return o.printList(s, list, out)
 	}
-	r := reports[0]
+	r := list.Reports[0]
 	for _, b := range list.BrokenBudgets {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("PDB %s/%s is broken; simulate tells how", b.Namespace, b.Name))
+	}
+	for _, w := range list.Workloads {
+		if w.Down {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s loses all its replicas at once", explain.KeyOf(w)))
+		}
 	}
 	r.WhatIf = whatIf
 	return cmp.Or(o.printReport(ctx, s, r, out), o.listAnswer(list))

@@ -28,9 +28,10 @@ itself, or after a simulated day.
 
 ` + whatIfHelp + `
 
-Exit codes: 0 if the pods asked about run at the end (the manifest's, else the
-pending ones, and those of drained or failed nodes), 1 if one does not, a drain is
-blocked or the cluster never settles, 2 on errors, 3 if the scheduler tries none.`
+Exit codes: 0 if the pods asked about run at the end (the manifest's, else those that
+are pending or yet to be created, and those of drained or failed nodes), 1 if one
+does not, a drain is blocked or the cluster never settles, 2 on errors, 3 if the
+scheduler tries none.`
 
 func newSimulate(streams genericiooptions.IOStreams) *cobra.Command {
 	o := &simulateOptions{source: newSource(streams)}
@@ -95,7 +96,7 @@ func (o *simulateOptions) run(ctx context.Context) error {
 	}
 	printer := o.text(s)
 	printer.Steps = o.steps
-	switch err := out.print(x.Simulation, victims, withBlocked(x.Warnings, x.Consequences), func() error { return printer.Simulation(ctx, x) }); {
+	switch err := out.print(x.Simulation, victims, withProblems(x.Warnings, x.Consequences), func() error { return printer.Simulation(ctx, x) }); {
 	case err != nil:
 		return err
 	case x.NoneTried:

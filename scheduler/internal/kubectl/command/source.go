@@ -136,7 +136,7 @@ func (o *source) situation(ctx context.Context, q live.Question) (s *situation.S
 		}
 		o.scheduler = config.Profile.SchedulerName
 	}
-	if q.Manifest, err = o.manifest(); err != nil {
+	if q.Manifest, err = o.manifest(false); err != nil {
 		return nil, err
 	}
 	version := ""

@@ -41,7 +41,7 @@ func (o *explainOptions) explainManifest(ctx context.Context, s *situation.Situa
 func onlyNewPod(s *situation.Situation, more int) (*preemption.Pod, error) {
 	notes := s.Notes
 	plan, err := workload.NewPlan(s, more, nil)
-	if err != nil || plan.Replicas() != 1 || len(plan.Applied) > 0 && len(plan.Applied[0].Members) > 0 {
+	if err != nil || plan.Replicas() != 1 || len(plan.Applied) > 0 && len(plan.Applied[0].Members) > 0 || plan.Refusal(plan.Sample()) != "" {
 		s.Notes = notes
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (o *explainOptions) explainPod(ctx context.Context, s *situation.Situation,
 	if err != nil {
 		return err
 	}
-	return cmp.Or(o.printReport(ctx, s, r, out), answer(r.State, r.Outcome))
+	return cmp.Or(o.printReport(ctx, s, r, out), answer(r.State, r.Outcome, r.Cause))
 }
 
 // explainWorkload explains the pending pods of a workload.
@@ -95,8 +95,11 @@ func (o *explainOptions) explainWorkload(ctx context.Context, s *situation.Situa
 	}
 	key := workload.Key{Namespace: t.namespace, Owner: preemption.Owner{Kind: t.kind, Name: t.name}}
 	owned := func(p *preemption.Pod) bool { return plan.Owns(key, p) }
-	if plan.Has(key) || slices.ContainsFunc(s.State.Pods, owned) {
-		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: owned}, out)
+	if plan.PodsAreMissing(key) {
+		return fmt.Errorf("the status of %s counts pods, but the input has none of them: dump the pods of all namespaces too", key)
+	}
+	if len(plan.Specimens(key)) > 0 || slices.ContainsFunc(s.State.Pods, owned) {
+		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: owned, OneWorkload: true}, out)
 	}
 	var elsewhere []string
 	for _, p := range s.State.Pods {
@@ -112,7 +115,7 @@ func (o *explainOptions) explainGroup(ctx context.Context, s *situation.Situatio
 	case o.minPriority:
 		return errors.New("--min-priority is about a pod, not a gang")
 	case out.format == "html":
-		return errors.New("-o html is there for pods: ask about one of the gang's")
+		return errors.New("-o html shows a single pod: name a member of the gang, or choose another output format")
 	}
 	if err := cmp.Or(cs.onlyOfCluster("a gang"), cs.changeCluster(s, t.namespace)); err != nil {
 		return err
@@ -129,5 +132,5 @@ func (o *explainOptions) explainGroup(ctx context.Context, s *situation.Situatio
 	if err != nil {
 		return err
 	}
-	return cmp.Or(out.print(e, victimNames(e.Victims), s.Notes, func() error { return o.text(s).Group(e) }), answer(e.State, e.Outcome))
+	return cmp.Or(out.print(e, victimNames(e.Victims), s.Notes, func() error { return o.text(s).Group(e) }), answer(e.State, e.Outcome, e.Cause))
 }

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"regexp"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/json"
@@ -58,11 +59,23 @@ func (d *document) appended(line []byte, key string) bool {
 		return false
 	}
 	if !d.keys["items"] {
-		return key == "" && diagnostic.Match(line)
+		return key == "" && diagnostic.Match(line) || (key == "apiVersion" || line[0] == '{') && d.objectEnds()
 	}
 	return key == "apiVersion" || key == "kind" && bytes.HasPrefix(d.rest, []byte("kind:")) ||
 		line[0] == '{' && d.items > 0 && d.itemErr == nil || diagnostic.Match(line) || table.Match(line)
 }
+
+// objectEnds reports whether a single object is complete where other output starts. Handwritten
+// objects without a separator stay an error: kubectl apply would drop all but the last.
+func (d *document) objectEnds() bool {
+	next, _ := d.in.Peek(1 << 6) // shorter at the end of the input
+	return bytes.HasPrefix(d.rest, []byte("apiVersion:")) && d.keys["metadata"] && (listStart.Match(next) || storedObject.Match(d.rest))
+}
+
+var (
+	listStart    = regexp.MustCompile(`^(apiVersion: \S+\s+items:|\{)`)
+	storedObject = regexp.MustCompile(`(?m)^  (uid|resourceVersion): `)
+)
 
 // splitItems converts the items that follow for as long as they stand alone.
 func (d *document) splitItems() error {

@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
 	v1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
@@ -42,7 +43,8 @@ type Contents struct {
 	StatefulSets []*appsv1.StatefulSet
 	DaemonSets   []*appsv1.DaemonSet
 	Jobs         []*batchv1.Job
-	// Events tell of past preemptions.
+	Autoscalers  []*autoscalingv2.HorizontalPodAutoscaler
+	// Events tell of past preemptions, and of pods that could not be created.
 	Events []Event
 	// Namespace is that of objects that name none, "" for "default".
 	Namespace string

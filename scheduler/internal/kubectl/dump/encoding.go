@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
@@ -73,28 +72,4 @@ func readError(err error) error {
 		return fmt.Errorf("%w: the input is truncated; copy or dump it again", err)
 	}
 	return err
-}
-
-// ReadObject returns the single object of a JSON or YAML file, as JSON.
-func ReadObject(file string) ([]byte, error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	var data []byte
-	in, err := plainText(f)
-	if err == nil {
-		data, err = io.ReadAll(io.LimitReader(in, maxTextBytes+1))
-	}
-	if len(data) > maxTextBytes {
-		err = errTextTooLarge
-	}
-	if err == nil {
-		data, _, err = new(scanner).toJSON(data)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	return data, nil
 }

@@ -30,7 +30,7 @@ func events[T any, P object[T]](convert func(P) Event) store {
 			}
 			e := convert(x)
 			// Other events only date the dump, so the latest of a run is enough.
-			if last := len(c.Events) - 1; last >= 0 && !e.OfPreemption() && !c.Events[last].OfPreemption() {
+			if last := len(c.Events) - 1; last >= 0 && !e.matters() && !c.Events[last].matters() {
 				if e.When.After(c.Events[last].When) {
 					c.Events[last] = e
 				}
@@ -50,6 +50,12 @@ func events[T any, P object[T]](convert func(P) Event) store {
 
 // OfPreemption reports whether a scheduler or kubelet wrote the event about a victim.
 func (e *Event) OfPreemption() bool { return e.Reason == "Preempted" || e.Reason == "Preempting" }
+
+// FailedCreate is the reason of the events and conditions by which a controller reports that the
+// API server refuses its pods.
+const FailedCreate = "FailedCreate"
+
+func (e *Event) matters() bool { return e.OfPreemption() || e.Reason == FailedCreate }
 
 func coreEvent(e *v1.Event) Event {
 	x := Event{

@@ -85,6 +85,7 @@ var Kinds = []Kind{
 		into(namespaced, func(c *Contents) *[]*appsv1.DaemonSet { return &c.DaemonSets })},
 	{"jobs", "batch", "Job", []string{"v1"},
 		into(namespaced, func(c *Contents) *[]*batchv1.Job { return &c.Jobs })},
+	{"horizontalpodautoscalers", "autoscaling", "HorizontalPodAutoscaler", []string{"v2", "v2beta2", "v1"}, autoscalers()},
 	{"events", "", "Event", []string{"v1"}, events(coreEvent)},
 	{"events", "events.k8s.io", "Event", []string{"v1"}, events(newEvent)},
 }

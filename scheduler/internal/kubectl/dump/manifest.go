@@ -2,6 +2,7 @@ package dump
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -23,22 +24,26 @@ type Manifest struct {
 	// Claims are its PersistentVolumeClaims, which have yet to be bound.
 	Claims []*v1.PersistentVolumeClaim
 
-	others      Contents
-	unsupported tally
-	autoscalers tally
+	others Contents
+	kinds  map[namespacedKind]bool // of the objects that create no pods
+
+	unsupported, untargeted, idleHooks, replacedHooks, lingeringHooks tally
 }
+
+type namespacedKind struct{ namespace, kind string }
 
 // ManifestOptions say how a manifest is read.
 type ManifestOptions struct {
-	Namespace string // of objects that name none
-	Validate  bool   // unknown and repeated fields are errors
-	Recursive bool
-	Stdin     io.Reader
+	Namespace    string // of objects that name none
+	Validate     bool   // unknown and repeated fields are errors
+	Recursive    bool
+	PodsOptional bool // it need not have a pod or workload
+	Stdin        io.Reader
 }
 
-// ReadManifest reads a file, directory or URL with at least one pod or workload.
+// ReadManifest reads a file, directory or URL with at least one pod, workload or autoscaler.
 func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
-	m := &Manifest{others: Contents{Namespace: o.Namespace, validation: rejectNothing}}
+	m := &Manifest{others: Contents{Namespace: o.Namespace, validation: rejectNothing}, kinds: map[namespacedKind]bool{}}
 	if o.Validate {
 		m.others.validation = rejectUnknown
 	}
@@ -54,7 +59,10 @@ func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
 		return nil, err
 	case last == "":
 		return nil, fmt.Errorf("%s: want a pod or workload, found no objects", name)
-	case len(m.Workloads) == 0:
+	case len(m.Workloads) > 0 || len(m.others.Autoscalers) > 0 || o.PodsOptional:
+	case m.idleHooks.n > 0:
+		return nil, fmt.Errorf("%s: want a pod or workload that an installation creates; Helm's test, delete and rollback hooks are left out: %v", name, m.idleHooks)
+	default:
 		return nil, fmt.Errorf("%s: want a pod, or a workload with a template of pods; a %s is neither, or not supported", name, last)
 	}
 	m.Claims, m.others.Plugins.PersistentVolumeClaims = m.others.Plugins.PersistentVolumeClaims, nil
@@ -80,6 +88,11 @@ func (m *Manifest) resolveTemplates() {
 }
 
 func (m *Manifest) add(p piece) error {
+	name := strings.Trim(string(lookUp(p.json, "metadata.name")), `"`)
+	if idleHook(p) {
+		m.idleHooks.add(p.kind + " " + fullName("", name))
+		return nil
+	}
 	w, err := m.others.workload(p)
 	if err != nil {
 		return fmt.Errorf("%v: %s %w", p.at, p.kind, err)
@@ -98,22 +111,37 @@ func (m *Manifest) add(p piece) error {
 	switch builtin := scheme.Scheme.IsGroupRegistered(gvk.Group); {
 	case builtin && (hasPods || unknown && m.others.validation == rejectUnknown):
 		return fmt.Errorf("%v: no kind %q in version %q: check apiVersion and kind", p.at, p.kind, p.version)
-	case p.kind == "HorizontalPodAutoscaler":
-		m.autoscalers.add(p.at.String())
 	case unknown:
 		m.unsupported.add(p.kind)
 	}
+	namespace := cmp.Or(strings.Trim(string(lookUp(p.json, "metadata.namespace")), `"`), m.others.Namespace, metav1.NamespaceDefault)
+	if p.kind == "Namespace" {
+		namespace = name
+	}
+	m.kinds[namespacedKind{namespace, p.kind}], m.kinds[namespacedKind{"", p.kind}] = true, true
 	return m.others.add(p)
 }
+
+// Has reports whether the manifest has an object of a kind that creates no pods, in a namespace
+// or, for "", anywhere. A Namespace is in itself.
+func (m *Manifest) Has(kind, namespace string) bool { return m.kinds[namespacedKind{namespace, kind}] }
 
 // Warnings say what of the manifest was passed over.
 func (m *Manifest) Warnings() []string {
 	list := m.others.Warnings()
-	if m.unsupported.n > 0 {
-		list = append(list, "objects of unknown kinds in the manifest, whose pods (if any) are not modelled: "+m.unsupported.String())
-	}
-	if m.autoscalers.n > 0 {
-		list = append(list, "HorizontalPodAutoscalers in the manifest, which are not modelled: "+m.autoscalers.String())
+	for _, x := range []struct {
+		tally
+		what string
+	}{
+		{m.unsupported, "objects of unknown kinds in the manifest, whose pods (if any) are not modelled"},
+		{m.untargeted, "HorizontalPodAutoscalers whose workload is neither in the manifest nor in the input"},
+		{m.idleHooks, "Helm's test, delete and rollback hooks, which are left out"},
+		{m.replacedHooks, "Helm hooks that replace their earlier run"},
+		{m.lingeringHooks, "hooks whose delete policy lacks before-hook-creation, so that Helm fails unless the earlier run is deleted first"},
+	} {
+		if x.n > 0 {
+			list = append(list, x.what+": "+x.String())
+		}
 	}
 	return list
 }
@@ -123,7 +151,8 @@ func (m *Manifest) Budgets() []*policyv1.PodDisruptionBudget {
 	return m.others.Cluster.PodDisruptionBudgets
 }
 
-// ApplyTo adds the manifest's objects, other than workloads and claims, to a cluster's.
+// ApplyTo adds the manifest's objects, other than workloads and claims, to a cluster's, and
+// deletes the earlier runs of its hooks.
 func (m *Manifest) ApplyTo(c *Contents) error {
 	for _, class := range m.others.Cluster.PriorityClasses {
 		if old := Find(c.Cluster.PriorityClasses, "", class.Name); old != nil && old.Value != class.Value {
@@ -133,6 +162,8 @@ func (m *Manifest) ApplyTo(c *Contents) error {
 	for i := range Kinds {
 		Kinds[i].store.apply(c, &m.others)
 	}
+	m.deleteOldHooks(c)
+	m.addScaled(c)
 	return nil
 }
 

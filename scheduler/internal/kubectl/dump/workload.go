@@ -98,8 +98,6 @@ func (c *Contents) workload(p piece) (w *Workload, err error) {
 			return nil, fmt.Errorf("%s: %d replicas: want 0 to the limit of %d", w.Name, t.Replicas, MaxReplicas)
 		case c.validation == rejectUnknown && !w.selects(t.Pod):
 			return nil, fmt.Errorf("%s: spec.selector does not match the labels of spec.template: correct one of them", w.Name)
-		case t.Pod.Spec.NodeName != "":
-			return nil, fmt.Errorf("%s/%s: spec.nodeName is set: the pod is not for a scheduler to place", w.Namespace, w.Name)
 		}
 	}
 	return w, nil
@@ -145,6 +143,22 @@ func WorkloadOf(apiVersion, kind string, x metav1.Object) *Workload {
 	return w
 }
 
+// Workloads describes the cluster's Deployments, ReplicaSets, StatefulSets, DaemonSets and Jobs.
+func (c *Contents) Workloads() []*Workload {
+	return slices.Concat(
+		workloadsOf("apps/v1", "Deployment", c.Deployments), workloadsOf("apps/v1", "ReplicaSet", c.ReplicaSets),
+		workloadsOf("apps/v1", "StatefulSet", c.StatefulSets), workloadsOf("apps/v1", "DaemonSet", c.DaemonSets),
+		workloadsOf("batch/v1", "Job", c.Jobs),
+	)
+}
+
+func workloadsOf[P metav1.Object](apiVersion, kind string, objects []P) (list []*Workload) {
+	for _, x := range objects {
+		list = append(list, WorkloadOf(apiVersion, kind, x))
+	}
+	return list
+}
+
 // activePods returns how many pods the Job controller wants to run now.
 func activePods(j *batchv1.Job) int32 {
 	finished := slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
@@ -164,6 +178,9 @@ func activePods(j *batchv1.Job) int32 {
 // AppliedTo returns the result of kubectl apply's three-way merge into an existing
 // workload of the same built-in kind.
 func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
+	if w.Object == old.Object {
+		return w, nil
+	}
 	current, err := json.Marshal(old.Object)
 	if err != nil {
 		return nil, err

@@ -50,6 +50,51 @@ func TestLive(t *testing.T) {
 		})
 	}
 	t.Run("admission", c.compareAdmission)
+	t.Run("refusals", c.compareRefusals)
+}
+
+// compareRefusals predicts that Pod Security refuses a workload's pods, and then reads that from
+// the reports of the real controllers.
+func (c *cluster) compareRefusals(t *testing.T) {
+	c.t = t
+	c.clean()
+	c.nodes("a1", 4)
+	live := []string{"-n", namespace, "--kubeconfig", c.Kubeconfig, "--as", "operator"}
+	lacks := func(name string, args ...string) string {
+		for _, w := range ask[explanation.List](t, append(args, live...)...).Workloads {
+			if w.Name == name && w.NotCreated == 1 {
+				return w.Reason
+			}
+		}
+		return ""
+	}
+	c.Kubectl(t, "", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted")
+	web := deploy("web", "low", 1).with("hostPID: true,")
+	_, predicted, _ := strings.Cut(lacks("web", "explain", "--pod-file", tempFile(t, web.String())), "namespace "+namespace+": ")
+	if predicted == "" {
+		t.Fatal("the pod is predicted to be admitted")
+	}
+	c.await("admission to see the label", func() bool {
+		p := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
+		_, err := c.client.CoreV1().Pods(namespace).Create(t.Context(), p, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+		return err != nil
+	})
+	for kind, resource := range map[string]string{"Deployment": "deploy", "StatefulSet": "sts", "DaemonSet": "ds", "Job": "job"} {
+		a := web.as(kind, "")
+		a.name = resource
+		c.apply(a.String())
+		c.await(kind+" to report the predicted violations", func() bool {
+			reason := lacks(a.name, "explain", resource+"/"+a.name)
+			return strings.Contains(reason, "FailedCreate") && strings.HasSuffix(reason, predicted)
+		})
+	}
+	pdb := object("policy/v1 PodDisruptionBudget", "none", "spec: {minAvailable: 1, selector: {matchLabels: {app: deploy}}}")
+	findings := ask[explanation.Audit](t, append([]string{"audit", "--pod-file", tempFile(t, pdb+"\n---\n"+deploy("deploy", "low", 1).String())}, live...)...).Findings
+	for _, id := range []string{"budget-allows-nothing", "pods-refused"} {
+		if !slices.ContainsFunc(findings, func(f explanation.Finding) bool { return f.ID == id }) {
+			t.Errorf("no %s in %+v", id, findings)
+		}
+	}
 }
 
 // compareAdmission compares new pods with a server-side dry run.

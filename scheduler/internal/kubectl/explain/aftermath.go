@@ -16,7 +16,7 @@ import (
 // aftermath plays out what was decided for a pod or a gang, all other pending pods
 // but nominated ones aside, and says where the victims go. What budgets allow stays
 // as it was for the decision.
-func aftermath(ctx context.Context, s *situation.Situation, subject *preemption.Pod, g *Gang, victims []explanation.Victim) (string, error) {
+func aftermath(ctx context.Context, s *situation.Situation, subject *preemption.Pod, g *Gang, victims []explanation.Victim) ([]string, error) {
 	const unknown = "where the victims would go is not known: the simulation "
 	m, err := predict.Aftermath(s, func(p *preemption.Pod) bool {
 		if g != nil {
@@ -25,22 +25,22 @@ func aftermath(ctx context.Context, s *situation.Situation, subject *preemption.
 		return keyOf(p) == keyOf(subject)
 	})
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if g == nil {
 		if have := s.Cluster.Pod(subject.Namespace, subject.Name); have != nil && have.NodeName != "" {
-			return "", nil // one more of that name cannot be created
+			return nil, nil // one more of that name cannot be created
 		}
 		if err := m.Enter(subject); err != nil {
-			return "", err
+			return nil, err
 		}
 	}
 	r, err := m.Run(ctx)
 	switch {
 	case ctx.Err() != nil:
-		return "", context.Cause(ctx)
+		return nil, context.Cause(ctx)
 	case err != nil:
-		return unknown + "fails: " + err.Error(), nil
+		return []string{unknown + "fails: " + err.Error()}, nil
 	}
 	i := slices.IndexFunc(r.Preemptions, func(p simulate.Preemption) bool {
 		if g != nil {
@@ -49,9 +49,16 @@ func aftermath(ctx context.Context, s *situation.Situation, subject *preemption.
 		return p.By.Namespace == subject.Namespace && p.By.Name == subject.Name
 	})
 	if i < 0 || !sameVictims(&r.Preemptions[i], victims) {
-		return unknown + "comes to another decision", nil
+		return []string{unknown + "comes to another decision"}, nil
 	}
-	return whereTo(r, &r.Preemptions[i]), nil
+	why, err := causes(ctx, s, m.Ledger, r)
+	lines := []string{whereTo(r, &r.Preemptions[i])}
+	for _, v := range r.Preemptions[i].Victims {
+		if cause := why[keyOf(v)]; cause != "" && len(lines) <= few {
+			lines = append(lines, fmt.Sprintf("the replacement of %s stays pending: %s", v, cause))
+		}
+	}
+	return lines, err
 }
 
 // sameVictims reports whether the preemption is what was explained.
@@ -77,7 +84,7 @@ func whereTo(r *simulate.Report, p *simulate.Preemption) string {
 		case r.Pods[i].State == simulate.Running:
 			found = append(found, fmt.Sprintf("%s to %s", v, r.Pods[i].Node))
 		case r.Pods[i].State == simulate.Lost:
-			lost = append(lost, v.String())
+			lost = append(lost, strings.TrimSuffix(fmt.Sprintf("%s (%s)", v, r.Pods[i].Reason), " ()"))
 		default:
 			stranded = append(stranded, v.String())
 		}
@@ -113,9 +120,10 @@ func whereTo(r *simulate.Report, p *simulate.Preemption) string {
 	return "where the victims would go: " + strings.Join(parts, "; ")
 }
 
+const few = 3
+
 // someOf names the first few.
 func someOf(names []string) string {
-	const few = 3
 	if len(names) <= few {
 		return strings.Join(names, ", ")
 	}

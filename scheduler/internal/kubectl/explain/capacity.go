@@ -10,12 +10,13 @@ import (
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/predict"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 	"example.com/preemption/simulate"
 )
 
 // Capacity counts how many of the copies of a pod find room, one after another: first
 // without preemption, then with it.
-func Capacity(ctx context.Context, s *situation.Situation, pod *preemption.Pod, copies []*preemption.Pod) (*explanation.Capacity, error) {
+func Capacity(ctx context.Context, s *situation.Situation, index *workload.Index, pod *preemption.Pod, copies []*preemption.Pod) (*explanation.Capacity, error) {
 	c := &explanation.Capacity{
 		TypeMeta:          metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.CapacityKind},
 		KubernetesVersion: s.State.Release.String(),
@@ -28,7 +29,7 @@ func Capacity(ctx context.Context, s *situation.Situation, pod *preemption.Pod, 
 		at[n.Name] = i
 		c.Nodes = append(c.Nodes, explanation.NodeCapacity{Node: n.Name})
 	}
-	m, err := predict.OneByOne(s, copies)
+	m, err := predict.OneByOne(s, index, copies)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +49,8 @@ func Capacity(ctx context.Context, s *situation.Situation, pod *preemption.Pod, 
 			return nil, err
 		}
 		p := sim.Cluster().Pod(a.Pod.Namespace, a.Pod.Name)
-		if c.Bounded = p != nil && p.NodeName != ""; !c.Bounded {
+		c.Bounded = p != nil && p.NodeName != "" && m.Ledger.Obstacle(p, p.NodeName, nil) == ""
+		if !c.Bounded {
 			break
 		}
 		for _, v := range victims {
@@ -63,11 +65,20 @@ func Capacity(ctx context.Context, s *situation.Situation, pod *preemption.Pod, 
 			n.WithPreemption++
 		}
 	}
-	for _, refused := range sim.Report().Refusals {
+	r := sim.Report()
+	why, err := causes(ctx, s, m.Ledger, r)
+	if err != nil {
+		return nil, err
+	}
+	if !c.Bounded {
+		c.Cause = why[keyOf(copies[c.Free+c.WithPreemption])]
+	}
+	for _, refused := range r.Refusals {
+		c.Cause = refused.Reason
 		s.Note("the next pod would not be created: %s", refused.Reason)
 	}
 	if len(victims) > 0 {
-		s.Note("the next pod would evict %s/%s and still not run, as when its victim is a static pod", victims[0].Namespace, victims[0].Name)
+		s.Note("the next pod would evict %s/%s and still not run", victims[0].Namespace, victims[0].Name)
 	}
 	c.Nodes = slices.DeleteFunc(c.Nodes, func(n explanation.NodeCapacity) bool { return n.Free+n.WithPreemption == 0 })
 	c.Warnings = s.Notes

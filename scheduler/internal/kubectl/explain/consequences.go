@@ -2,20 +2,19 @@ package explain
 
 import (
 	"cmp"
-	"context"
 	"slices"
-	"strings"
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/predict"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
 	"example.com/preemption/scheduler/internal/kubectl/workload"
 	"example.com/preemption/simulate"
 )
 
 // consequences sums a simulation up by workload and PDB.
-func consequences(plan *workload.Plan, r *simulate.Report) explanation.Consequences {
-	c := explanation.Consequences{Workloads: byWorkload(plan, r)}
+func consequences(s *situation.Situation, plan *workload.Plan, r *simulate.Report, why map[podKey]string) explanation.Consequences {
+	c := explanation.Consequences{Workloads: byWorkload(s, plan, r, why)}
 	for _, b := range r.Broken {
 		x := explanation.BrokenBudget{Namespace: b.Budget.Namespace, Name: b.Budget.Name, Shortfall: b.Shortfall, Lasts: b.Lasts, Race: b.Race}
 		c.BrokenBudgets = append(c.BrokenBudgets, x)
@@ -30,7 +29,7 @@ func consequences(plan *workload.Plan, r *simulate.Report) explanation.Consequen
 	return c
 }
 
-func byWorkload(plan *workload.Plan, r *simulate.Report) []explanation.WorkloadOutcome {
+func byWorkload(s *situation.Situation, plan *workload.Plan, r *simulate.Report, why map[podKey]string) []explanation.WorkloadOutcome {
 	var list []explanation.WorkloadOutcome
 	index := map[workload.Key]int{}
 	row := func(w *simulate.Workload, p *preemption.Pod) *explanation.WorkloadOutcome {
@@ -40,7 +39,7 @@ func byWorkload(plan *workload.Plan, r *simulate.Report) []explanation.WorkloadO
 			list = append(list, explanation.WorkloadOutcome{Namespace: key.Namespace, Kind: key.Kind, Name: key.Name})
 		}
 		x := &list[index[key]]
-		x.Applied = x.Applied || slices.ContainsFunc(plan.Applied, func(a *workload.Applied) bool { return a.Workload == w })
+		x.Applied = x.Applied || plan.Applies(w)
 		return x
 	}
 	for i := range r.Pods {
@@ -65,12 +64,27 @@ func byWorkload(plan *workload.Plan, r *simulate.Report) []explanation.WorkloadO
 		default:
 			x.Lost++
 		}
+		if cause := why[keyOf(p.Pod)]; cause != "" && x.Pending == 1 {
+			x.Reason = cause // of the first pending pod
+		}
 		x.Reason = cmp.Or(x.Reason, p.Reason)
 	}
 	for _, w := range r.Workloads {
 		x := row(w.Workload, nil)
-		if x.Failed, x.NotCreated = w.Failed, max(w.Missing-x.Lost, 0); x.Pending == 0 {
-			x.Reason = w.Reason
+		x.Failed, x.NotCreated = w.Failed, max(w.Missing-x.Lost, 0)
+		reason := cmp.Or(plan.Invalid(workloadOf(plan, w.Workload, nil)), w.Reason)
+		switch {
+		case x.Pending == 0 && w.WaitsFor != nil:
+			x.Reason = join(reason, rolloutOf(s, r.Cluster(), w.Workload).deleteByHand(w.WaitsFor))
+		case x.Pending == 0:
+			x.Reason = reason
+		case w.WaitsFor == nil:
+			x.Reason = join(x.Reason, reason)
+		}
+	}
+	for _, w := range r.Down {
+		if w.Owner.Kind != "Job" { // which serves nobody
+			row(w, nil).Down = true
 		}
 	}
 	for _, refused := range r.Refusals {
@@ -103,28 +117,4 @@ func workloadOf(plan *workload.Plan, w *simulate.Workload, p *preemption.Pod) wo
 		return workload.Key{Namespace: w.Namespace, Owner: w.Owner}
 	}
 	return plan.KeyOf(p)
-}
-
-// diagnose gives the first workloads with pending pods the scheduler's reason, which takes
-// an examination of all nodes for each.
-func diagnose(ctx context.Context, plan *workload.Plan, r *simulate.Report, list []explanation.WorkloadOutcome) error {
-	for i, w := range list[:min(len(list), 10)] {
-		key := workload.Key{Namespace: w.Namespace, Owner: preemption.Owner{Kind: w.Kind, Name: w.Name}}
-		j := slices.IndexFunc(r.Pods, func(p simulate.PodReport) bool {
-			return p.State == simulate.Pending && p.Node == "" && p.Pod.Group == "" && workloadOf(plan, p.Workload, p.Pod) == key
-		})
-		if j < 0 {
-			continue
-		}
-		x, err := r.Why(ctx, &r.Pods[j])
-		if err != nil {
-			return err
-		}
-		filters, _, _ := strings.Cut(x.Message(), ". ")
-		if why := x.PreemptionMessage(); strings.Contains(why, preemption.ReasonProtectedBy) {
-			filters += "; preemption: " + why
-		}
-		list[i].Reason = cmp.Or(filters, w.Reason)
-	}
-	return nil
 }

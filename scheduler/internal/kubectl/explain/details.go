@@ -23,8 +23,10 @@ func details(s *situation.Situation, r *Report) (map[string]string, error) {
 	}
 	for i := range r.Examination.Nodes {
 		n := &r.Examination.Nodes[i]
-		switch {
+		switch volumes := volumeDetail(s, r.Pod, n); {
 		case n.Filter.Fits():
+		case volumes != "":
+			m[n.Node.Name] = volumes
 		case held[n.Node] != "":
 			m[n.Node.Name] = held[n.Node]
 		case n.Filter.Filter == "TaintToleration" && !strings.Contains(n.Filter.Message(), "{"): // up to 1.33 it is named

@@ -34,6 +34,9 @@ func Pod(ctx context.Context, s *situation.Situation, pod *preemption.Pod, whatI
 	if err != nil {
 		return nil, err
 	}
+	if r.Cause, err = causeOf(ctx, s, r); err != nil {
+		return nil, err
+	}
 	if r.WhatIf = whatIf; whatIf == nil {
 		r.Warnings = append(r.Warnings, whyPending(s, r)...)
 	}
@@ -53,9 +56,7 @@ func addAftermath(ctx context.Context, s *situation.Situation, r *Report) error 
 		}
 	}
 	said, err := aftermath(ctx, s, r.Pod, g, r.Victims)
-	if err == nil && said != "" {
-		r.Warnings = append(r.Warnings, said)
-	}
+	r.Warnings = append(r.Warnings, said...)
 	return err
 }
 

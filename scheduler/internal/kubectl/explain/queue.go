@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -22,6 +23,8 @@ type Queue struct {
 	// Wanted selects among the pods that are pending at the start. If it is nil, the pods
 	// that the plan creates are explained instead.
 	Wanted func(*preemption.Pod) bool
+	// OneWorkload says that Wanted selects a workload, all of whose pods have to run.
+	OneWorkload bool
 	// Detailed adds the status and the candidate of every node, which takes a dry run of each.
 	Detailed bool
 	// Steps keeps each report's examination.
@@ -40,11 +43,21 @@ type item struct {
 	victims  []explanation.Victim
 }
 
-// Explain returns a report for each pod, in the order of their first cycles, and their list.
-func (q Queue) Explain(ctx context.Context, s *situation.Situation) ([]*Report, *explanation.List, error) {
+// Listed is the answer to a Queue.
+type Listed struct {
+	*explanation.List
+	Reports []*Report // of the items
+	// Short are the workloads asked about that lack pods at the end, be those items or not.
+	Short map[workload.Key]bool
+	// Known counts the pods of the input that the question is about, pending or not.
+	Known int
+}
+
+// Explain reports on each pod, in the order of their first cycles.
+func (q Queue) Explain(ctx context.Context, s *situation.Situation) (*Listed, error) {
 	m, err := predict.Everything(s, q.Plan)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	asked := q.subjects(s)
 	var items []*item
@@ -67,30 +80,43 @@ func (q Queue) Explain(ctx context.Context, s *situation.Situation) ([]*Report, 
 	}
 	played, err := m.Run(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
+	}
+	why, err := causes(ctx, s, m.Ledger, played)
+	if err != nil {
+		return nil, err
 	}
 	list := &explanation.List{
 		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.ListKind},
-		Items:    make([]explanation.Explanation, 0, len(items)), Consequences: consequences(q.Plan, played),
+		Items:    make([]explanation.Explanation, 0, len(items)), Consequences: consequences(s, q.Plan, played, why),
 	}
 	end := newEnding(played)
 	var reports []*Report
 	for _, x := range items {
 		end.conclude(x)
+		x.report.Cause = cmp.Or(why[x.original], end.pods[x.original].Reason)
 		reports, list.Items = append(reports, x.report), append(list.Items, x.report.Explanation)
 	}
 	for _, p := range played.Pods {
-		if p.State == simulate.Pending && byPod[keyOf(p.Pod)] == nil && asked(p.Now) { // its gang is incomplete
+		if p.State == simulate.Pending && !p.Bound && byPod[keyOf(p.Pod)] == nil && asked(p.Now) { // its gang is incomplete
 			r, err := decideOn(ctx, s, p.Now)
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
+			r.Cause = why[keyOf(p.Pod)]
 			reports, list.Items = append(reports, r), append(list.Items, r.Explanation)
 		}
 	}
+	q.noteUnready(s, played)
 	list.OtherVictims, list.Warnings = end.otherVictims(items), s.Notes
 	list.LeftOut = leftOut(s, slices.DeleteFunc(m.LeftOut, func(p *preemption.Pod) bool { return !asked(p) }))
-	return reports, list, nil
+	answer, concerned := &Listed{List: list, Reports: reports, Short: q.short(s, played, list.Consequences)}, q.concerned(s)
+	for _, p := range s.State.Pods {
+		if concerned(p) {
+			answer.Known++
+		}
+	}
+	return answer, nil
 }
 
 // subjects returns the test for the pods that the question is about.

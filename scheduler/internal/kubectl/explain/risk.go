@@ -176,6 +176,11 @@ func preemptors(ctx context.Context, s *situation.Situation, e *explanation.Evic
 		}
 		return nil
 	}
+	for _, p := range m.LeftOut {
+		if p.Priority > unit.Priority && s.NotTried(p) != situation.BeingDeleted {
+			e.NotTried++
+		}
+	}
 	r, err := m.Run(ctx)
 	if err != nil {
 		return err
@@ -207,7 +212,10 @@ func protection(s *situation.Situation, e *explanation.EvictionRisk, pod *preemp
 			say("PDB %s/%s allows %d more %s: it does not protect the pod now", b.Namespace, b.Name, b.DisruptionsAllowed, more)
 		}
 	}
-	if len(e.Budgets) == 0 {
+	switch {
+	case !knowsBudgets(s):
+		say("the input has no PDBs")
+	case len(e.Budgets) == 0:
 		say("no PDB matches it")
 	}
 	if unit.Group != "" {

@@ -22,6 +22,8 @@ type Played struct {
 	// AllRun says that the pods asked about run at the end, NoneTried that the scheduler
 	// tries none of them.
 	AllRun, NoneTried bool
+	// HasPods and KnowsBudgets say what the input is evidence for.
+	HasPods, KnowsBudgets bool
 }
 
 // Simulate plays the cluster out. The question is about the pods of the plan, or else the
@@ -35,28 +37,39 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	if err != nil {
 		return nil, err
 	}
-	x := &Played{Simulation: simulation(s, r), Report: r}
-	x.Consequences, x.LeftOut, x.Warnings = consequences(plan, r), leftOut(s, m.LeftOut), s.Notes
+	why, err := causes(ctx, s, m.Ledger, r)
+	if err != nil {
+		return nil, err
+	}
+	x := &Played{Simulation: simulation(s, r), Report: r, HasPods: len(s.Contents.Cluster.Pods) > 0, KnowsBudgets: knowsBudgets(s)}
+	for i := range x.Pods {
+		x.Pods[i].Cause = why[keyOf(r.Pods[i].Pod)]
+	}
+	x.Consequences, x.LeftOut = consequences(s, plan, r, why), leftOut(s, m.LeftOut)
 	q := Queue{Plan: plan}
 	if s.Manifest == nil {
 		q.Wanted = func(*preemption.Pod) bool { return true }
 	}
+	q.noteUnready(s, r)
+	x.Warnings = s.Notes
 	asked := q.subjects(s)
 	untried := slices.ContainsFunc(m.LeftOut, func(p *preemption.Pod) bool { return asked(p) && s.NotTried(p) != situation.BeingDeleted })
-	x.AllRun = r.End != simulate.Repeats && len(r.Blocked) == 0 && AllCreated(x.Consequences) && !(untried && s.Manifest != nil)
-	x.NoneTried = untried && len(s.Drained)+len(s.Failed) == 0
+	short := q.short(s, r, x.Consequences)
+	x.AllRun = r.End != simulate.Repeats && len(r.Blocked) == 0 && len(short) == 0 && !(untried && s.Manifest != nil)
+	x.NoneTried = untried && len(s.Drained)+len(s.Failed) == 0 && len(short) == 0
 	for i := range r.Pods {
 		p := &r.Pods[i]
 		if asked(p.Pod) && p.Now.NodeName == "" || displaced(p) && (s.Drained[p.Pod.NodeName] || s.Failed[p.Pod.NodeName]) {
 			x.AllRun, x.NoneTried = x.AllRun && (p.State == simulate.Running || p.State == simulate.Departed), false
 		}
 	}
-	return x, diagnose(ctx, plan, r, x.Workloads)
+	return x, nil
 }
 
-// AllCreated reports whether the manifest gets all the pods that it asks for.
-func AllCreated(c explanation.Consequences) bool {
-	return !slices.ContainsFunc(c.Workloads, func(w explanation.WorkloadOutcome) bool { return w.Applied && w.NotCreated+w.Lost > 0 })
+// knowsBudgets is false if there may be PDBs that the input lacks altogether.
+func knowsBudgets(s *situation.Situation) bool {
+	c := s.Contents
+	return len(c.Cluster.PodDisruptionBudgets) > 0 || c.Live && !c.Unread("poddisruptionbudgets")
 }
 
 // kinds are the names of [simulate.Kind].

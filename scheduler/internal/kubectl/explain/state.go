@@ -13,7 +13,6 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
-	"example.com/preemption/scheduler/internal/kubectl/predict"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
@@ -126,7 +125,7 @@ func waitingFor(s *situation.Situation, pods []*preemption.Pod) []explanation.Te
 				t.GraceLeftSeconds = int64(left / time.Second)
 			} else {
 				t.OverdueSeconds = int64(-left / time.Second)
-				t.Stuck = -left > predict.Patience
+				t.Stuck = -left > situation.Patience
 			}
 		}
 		list = append(list, t)

@@ -292,10 +292,13 @@ func (h *history) fromNominations() {
 	}
 }
 
+// NoEvents is the warning about an input that cannot tell of the past.
+const NoEvents = "no Events in the input: only victims that are still there are listed"
+
 func (h *history) warnings() []string {
 	var list []string
 	if len(h.contents.Events) == 0 && !h.contents.Live {
-		list = append(list, "no Events in the input: only victims that are still there are listed")
+		list = append(list, NoEvents)
 	} else {
 		list = append(list, "events are kept for an hour unless the API server says otherwise: earlier preemptions are not listed")
 	}

@@ -26,10 +26,14 @@ func (r *Reader) History(ctx context.Context, namespace string) {
 // AllPods replaces the pods with those of all namespaces. If it fails they stay as they are.
 func (r *Reader) AllPods(ctx context.Context) error { return r.try(ctx, query{resource: "pods"}) }
 
-// Audit lists what an audit checks.
-func (r *Reader) Audit(ctx context.Context) {
-	r.list(ctx, activePods)
-	r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses")
+// Audit lists what an audit checks, and what applying a manifest takes if there is one.
+func (r *Reader) Audit(ctx context.Context, m *dump.Manifest) {
+	if m != nil && (len(m.Workloads) > 0 || m.Has("HorizontalPodAutoscaler", "")) {
+		r.Scheduling(ctx, Question{Manifest: m})
+	} else {
+		r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses")
+	}
+	r.listIf(ctx, true, "pods") // a PDB selects finished pods too
 }
 
 // A Question says what a scheduling question covers besides the existing pods.
@@ -70,19 +74,25 @@ func (r *Reader) Scheduling(ctx context.Context, q Question) {
 	some := func(f func(*v1.PodSpec) bool) bool { return slices.ContainsFunc(specs, f) }
 	creates := q.Rollouts || q.Manifest != nil
 
+	// A workload whose pods are all refused is the owner of none.
+	r.listIf(ctx, creates || owners["Job"], "jobs")
+	r.listIf(ctx, creates || owners["StatefulSet"], "statefulsets")
+	r.listIf(ctx, creates, "daemonsets", "deployments", "replicasets")
+	r.listIf(ctx, q.Manifest != nil, "horizontalpodautoscalers")
+	if creates {
+		r.list(ctx, query{resource: "events", fields: "reason=" + dump.FailedCreate})
+		for _, w := range c.Workloads() {
+			specs = append(specs, &w.Templates[0].Pod.Spec)
+		}
+	}
+
 	r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses", "resourcequotas")
 	r.listIf(ctx, some(func(p *v1.PodSpec) bool { return p.SchedulingGroup != nil }), "podgroups", "compositepodgroups")
 	r.listIf(ctx, creates || some(dump.SelectsNamespaces), "namespaces")
 	r.listIf(ctx, creates, "limitranges", "runtimeclasses")
-	r.listIf(ctx, applied["StatefulSet"] || some(dump.UsesVolumeClaims), "persistentvolumeclaims", "persistentvolumes",
+	r.listIf(ctx, applied["StatefulSet"] || creates && len(c.StatefulSets) > 0 || some(dump.UsesVolumeClaims), "persistentvolumeclaims", "persistentvolumes",
 		"storageclasses", "csinodes", "csidrivers", "csistoragecapacities", "volumeattachments")
 	claims := some(func(p *v1.PodSpec) bool { return len(p.ResourceClaims) > 0 })
 	r.listIf(ctx, claims || q.Devices || some(dump.UsesExtendedResources), "deviceclasses")
 	r.listIf(ctx, claims || len(c.Plugins.DeviceClasses) > 0, "resourceslices", "resourceclaims", "resourceclaimtemplates", "devicetaintrules")
-	r.listIf(ctx, applied["Job"] || owners["Job"], "jobs")
-	r.listIf(ctx, applied["StatefulSet"] || owners["StatefulSet"], "statefulsets")
-	r.listIf(ctx, applied["DaemonSet"] || creates && owners["DaemonSet"], "daemonsets")
-	if applied["Deployment"] || applied["ReplicaSet"] || creates && owners["ReplicaSet"] {
-		r.listIf(ctx, true, "deployments", "replicasets")
-	}
 }

@@ -86,7 +86,7 @@ func contentOf(ctx context.Context, s *situation.Situation, r *explain.Report) *
 	c := &content{
 		Title:   fmt.Sprintf("%s/%s: %s", e.Pod.Namespace, e.Pod.Name, titles[e.State]),
 		Subject: text.Subject(r),
-		Verdict: text.Verdict(r),
+		Verdict: strings.TrimSuffix(text.Verdict(r)+" Cause: "+r.Cause, " Cause: "),
 		State:   e.State,
 		Decides: e.DecidedBy,
 		Message: e.Message,

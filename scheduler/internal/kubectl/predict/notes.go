@@ -1,8 +1,6 @@
 package predict
 
 import (
-	"slices"
-
 	"example.com/preemption/simulate"
 )
 
@@ -14,9 +12,6 @@ func (m *Model) noteUncertain(r *simulate.Report) {
 	}
 	if len(s.Cluster.Nodes()) > 100 && m.cycles > 0 {
 		s.Note("all nodes were compared; above 100 nodes kube-scheduler compares a sample, and may choose other nodes and victims")
-	}
-	if slices.ContainsFunc(r.Broken, func(b simulate.BrokenBudget) bool { return b.Race }) {
-		s.Note("a race breaks PDBs: preemptors that arrive together may all see the same allowance; this is the worst case")
 	}
 	for _, p := range r.Pods {
 		m.notePod(&p)
@@ -31,8 +26,9 @@ func (m *Model) noteUncertain(r *simulate.Report) {
 
 func (m *Model) notePod(p *simulate.PodReport) {
 	s := m.situation
-	if p.Deleted == simulate.ReasonRollout && !p.Workload.Update.Recreate && len(p.Workload.Slots) == 0 {
-		s.Note("a rolling update is a race between new pods and terminating old ones: new pods are assumed to be ready at once, and real runs differ")
+	isNew := s.Cluster.Pod(p.Pod.Namespace, p.Pod.Name) == nil
+	if isNew && p.Arrived == 0 && p.Workload != nil && !m.plan.Applies(p.Workload) {
+		s.Note("%s lacks pods, and nothing in the input refuses them: they are assumed to be created now", m.plan.KeyOf(p.Pod))
 	}
 	if p.State == simulate.Pending && s.MinRunTime() > 0 {
 		s.Note("pods that minRunTime holds back are shown as pending; they may preempt within %v", s.MinRunTime())
@@ -41,7 +37,7 @@ func (m *Model) notePod(p *simulate.PodReport) {
 		s.Note("terminating pods that are overdue or on an unreachable node are assumed to stay until somebody removes them")
 	}
 	key := m.plan.KeyOf(p.Pod)
-	if len(p.Evictions) == 0 && p.Deleted == "" && p.Pod.NodeName != "" || m.plan.Has(key) || s.Cluster.Pod(p.Pod.Namespace, p.Pod.Name) == nil {
+	if len(p.Evictions) == 0 && p.Deleted == "" && p.Pod.NodeName != "" || m.plan.Has(key) || isNew {
 		return
 	}
 	switch key.Kind {

@@ -31,6 +31,7 @@ type Model struct {
 	Observe func(simulate.Decision) error
 
 	situation *situation.Situation
+	index     *workload.Index
 	plan      *workload.Plan
 	held      func(*preemption.Pod) bool // pending pods that take no part
 	lost      map[string]bool            // nodes whose kubelets do not answer
@@ -38,12 +39,12 @@ type Model struct {
 	ties      int
 }
 
-func newModel(s *situation.Situation, held func(*preemption.Pod) bool) (*Model, error) {
+func newModel(s *situation.Situation, index *workload.Index, held func(*preemption.Pod) bool) (*Model, error) {
 	ledger, err := s.NewLedger()
 	if err != nil {
 		return nil, err
 	}
-	m := &Model{Ledger: ledger, situation: s, held: held, lost: map[string]bool{}}
+	m := &Model{Ledger: ledger, situation: s, index: index, held: held, lost: map[string]bool{}}
 	m.World = simulate.World{
 		Cluster: s.Cluster, Now: s.Now.Truncate(time.Second), Policy: simulate.Policy{Evaluator: s.Evaluator}, Condition: m.condition,
 		Lag: true, SkipBackOff: !s.State.Release.Before(preemption.Release133),
@@ -51,7 +52,11 @@ func newModel(s *situation.Situation, held func(*preemption.Pod) bool) (*Model, 
 			return kube.PodOf(a).CreationTimestamp.Compare(kube.PodOf(b).CreationTimestamp.Time)
 		},
 		Recreate: func(_, _ *preemption.Pod, _ int) simulate.Recreation { return simulate.Recreation{} }, // only workloads do
-		Hooks:    simulate.Hooks{Admit: ledger.Create, Configure: s.Configure, Decided: m.decided, Choose: m.choose, Bind: m.bind, Remove: ledger.Remove},
+		Hooks: simulate.Hooks{
+			Admit: m.admit, Configure: s.Configure, Decided: m.decided, Choose: m.choose, Bind: m.bind, Remove: ledger.Remove,
+			Obstacle: func(p *preemption.Pod, node string) string { return ledger.Obstacle(p, node, nil) },
+			Direct:   func(p *preemption.Pod) bool { return situation.PinnedTo(p) != "" },
+		},
 	}
 	m.Policy.Evaluator.Filters, m.Policy.Evaluator.Contrast = ledger.Filters(), false
 	for _, n := range s.Cluster.Nodes() {
@@ -67,7 +72,7 @@ func newModel(s *situation.Situation, held func(*preemption.Pod) bool) (*Model, 
 
 // Everything models the whole cluster: all pending pods, the plan, drains and failures.
 func Everything(s *situation.Situation, plan *workload.Plan) (*Model, error) {
-	m, err := newModel(s, func(*preemption.Pod) bool { return false })
+	m, err := newModel(s, plan.Index, func(*preemption.Pod) bool { return false })
 	if err != nil {
 		return nil, err
 	}
@@ -102,18 +107,18 @@ func Everything(s *situation.Situation, plan *workload.Plan) (*Model, error) {
 // replace victims.
 func Aftermath(s *situation.Situation, subject func(*preemption.Pod) bool) (*Model, error) {
 	held := func(p *preemption.Pod) bool { return p.NodeName == "" && p.NominatedNode == "" && !subject(p) }
-	m, err := newModel(s, held)
+	m, err := newModel(s, workload.NewIndex(s), held)
 	if err != nil {
 		return nil, err
 	}
-	m.Workloads = workload.NewIndex(s).Replacing(held)
+	m.Workloads = m.index.Replacing(held)
 	return m, nil
 }
 
 // OneByOne models pods that arrive a second apart. Their victims are gone at once and for
 // good, and nothing else happens.
-func OneByOne(s *situation.Situation, pods []*preemption.Pod) (*Model, error) {
-	m, err := newModel(s, func(*preemption.Pod) bool { return true })
+func OneByOne(s *situation.Situation, index *workload.Index, pods []*preemption.Pod) (*Model, error) {
+	m, err := newModel(s, index, func(*preemption.Pod) bool { return true })
 	if err != nil {
 		return nil, err
 	}
@@ -149,26 +154,40 @@ func (m *Model) Enter(p *preemption.Pod) error {
 func (m *Model) Run(ctx context.Context) (*simulate.Report, error) {
 	m.situation.Progress("simulating")
 	r, err := simulate.Run(ctx, m.World)
-	if err == nil && m.plan != nil {
-		m.noteUncertain(r)
+	if err != nil || m.plan == nil {
+		return r, err
 	}
-	return r, err
+	if err := m.findRaces(ctx, r); err != nil {
+		return nil, err
+	}
+	m.noteUncertain(r)
+	return r, nil
 }
 
-// Patience is how long a terminating pod may be overdue before it counts as stuck.
-const Patience = time.Minute
+func (m *Model) admit(p *preemption.Pod) (created *preemption.Pod, refusal string, err error) {
+	if refusal := m.index.Refusal(p); refusal != "" {
+		return nil, refusal, nil
+	}
+	created, refusal, err = m.Ledger.Create(p)
+	if node := m.index.PinnedTo(p); node != "" && created != nil {
+		created = situation.Pin(created, node)
+	}
+	return created, refusal, err
+}
 
 func (m *Model) condition(p *preemption.Pod) (c simulate.Condition) {
 	s := m.situation
 	switch {
 	case p.NodeName == "" && (m.held(p) || s.NotTried(p) != ""):
 		return simulate.Held
+	case s.CannotStart(p) != "":
+		c = simulate.Starting
 	case situation.Unready(kube.PodOf(p)):
 		c = simulate.Unready
 	case s.Failed[p.NodeName]:
 		c = simulate.Failing
 	}
-	if m.lost[p.NodeName] && p.GracePeriod > 0 || p.Termination != preemption.NotTerminating && s.Now.Sub(p.TerminatesAt) > Patience {
+	if m.lost[p.NodeName] && p.GracePeriod > 0 || s.Overdue(p) {
 		c |= simulate.Stuck
 	}
 	if situation.Static(p) {
@@ -188,7 +207,7 @@ func (m *Model) decided(d simulate.Decision) error {
 		for _, note := range m.Ledger.Ignored(p) {
 			s.Note("%s", note)
 		}
-		if name := situation.SchedulerOf(kube.PodOf(p)); name != s.Scheduler {
+		if name := situation.SchedulerOf(kube.PodOf(p)); name != s.Scheduler && situation.PinnedTo(p) == "" {
 			s.Note("new pods for the scheduler %s are placed as %s would place them", name, s.Scheduler)
 		}
 	}
@@ -212,6 +231,10 @@ func (m *Model) choose(c *preemption.Cluster, p *preemption.Pod, feasible iter.S
 	}
 	if len(best) > 1 {
 		m.ties++
+	}
+	// Chance decides among equals, so a node where the pod would never start must not go unseen.
+	if n, _ := m.Ledger.Obstructed(c, p, best); n != nil {
+		return n, nil
 	}
 	return best[0], nil
 }

@@ -124,7 +124,7 @@ type applier = func(*Situation, *preemption.Pod) (*preemption.Pod, error)
 func priorityChange(value string) (applier, error) {
 	n, err := strconv.ParseInt(value, 10, 32)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no priority", value)
+		return nil, fmt.Errorf("%q is not a valid priority: want a 32-bit integer such as 1000", value)
 	}
 	return func(_ *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
 		changed := *pod

@@ -30,39 +30,64 @@ type Config struct {
 	Profile *config.KubeSchedulerProfile
 	policy  decide.Policy
 	ignored []string
+	unknown []string // plugins
 }
 
-// ReadConfig reads the profile of a scheduler. If the name is "" that is the only profile,
-// or else the default scheduler's.
+// ReadConfig reads the profile of a scheduler, from a configuration or the ConfigMap that holds
+// it. If the name is "" that is the only profile, or else the default scheduler's.
 func ReadConfig(file, schedulerName string) (Config, error) {
-	data, err := dump.ReadObject(file)
+	found, err := dump.ReadConfigurations(file, "KubeSchedulerConfiguration")
 	if err != nil {
 		return Config{}, err
 	}
-	decoded, gvk, err := scheme.Codecs.UniversalDecoder().Decode(data, nil, nil)
-	all, ok := decoded.(*config.KubeSchedulerConfiguration)
-	if runtime.IsNotRegisteredError(err) || runtime.IsMissingKind(err) || runtime.IsMissingVersion(err) || err == nil && !ok {
-		err = errors.New("want a KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1")
-	}
-	if err != nil {
-		return Config{}, fmt.Errorf("%s: %w", file, err)
-	}
-	all.APIVersion = gvk.GroupVersion().String()
-	if err := validation.ValidateKubeSchedulerConfiguration(all); err != nil {
-		return Config{}, fmt.Errorf("%s: %w", file, err)
+	if len(found) == 0 {
+		return Config{}, fmt.Errorf("%s: %w, or a ConfigMap that holds one", file, errNoConfig)
 	}
 	var have []string
-	for i, p := range all.Profiles {
-		if p.SchedulerName == cmp.Or(schedulerName, v1.DefaultSchedulerName) || schedulerName == "" && len(all.Profiles) == 1 {
+	var matching []Config
+	for _, data := range found {
+		all, err := decodeConfig(data)
+		if err != nil {
+			return Config{}, fmt.Errorf("%s: %w", file, err)
+		}
+		only := schedulerName == "" && len(found) == 1 && len(all.Profiles) == 1
+		for i, p := range all.Profiles {
+			have = append(have, p.SchedulerName)
+			if !only && p.SchedulerName != cmp.Or(schedulerName, v1.DefaultSchedulerName) {
+				continue
+			}
 			c, err := configOf(all, &all.Profiles[i])
 			if err != nil {
 				return Config{}, fmt.Errorf("%s: %w", file, err)
 			}
-			return c, nil
+			matching = append(matching, c)
 		}
-		have = append(have, p.SchedulerName)
 	}
-	return Config{}, fmt.Errorf("%s has profiles for %s: choose one with --scheduler-name", file, strings.Join(have, ", "))
+	switch len(matching) {
+	case 0:
+		return Config{}, fmt.Errorf("%s has profiles for %s: choose one with --scheduler-name", file, strings.Join(have, ", "))
+	case 1:
+		return matching[0], nil
+	}
+	return Config{}, fmt.Errorf("%s has %d configurations for %s: pass a file with one of them", file, len(matching), matching[0].Profile.SchedulerName)
+}
+
+var errNoConfig = errors.New("want a KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1")
+
+func decodeConfig(data []byte) (*config.KubeSchedulerConfiguration, error) {
+	decoded, gvk, err := scheme.Codecs.UniversalDecoder().Decode(data, nil, nil)
+	all, ok := decoded.(*config.KubeSchedulerConfiguration)
+	if runtime.IsNotRegisteredError(err) || runtime.IsMissingVersion(err) || err == nil && !ok {
+		err = errNoConfig
+	}
+	if err != nil {
+		return nil, err
+	}
+	all.APIVersion = gvk.GroupVersion().String()
+	if err := validation.ValidateKubeSchedulerConfiguration(all); err != nil {
+		return nil, err
+	}
+	return all, nil
 }
 
 func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedulerProfile) (Config, error) {
@@ -78,7 +103,10 @@ func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedu
 		enabled = append(enabled, p.Name)
 	}
 	for _, name := range enabled {
-		ignore(inTree[name] == nil && name != plugin.Name, "the plugin "+name)
+		if inTree[name] == nil && name != plugin.Name && !slices.Contains(c.unknown, name) {
+			c.unknown = append(c.unknown, name)
+			c.ignored = append(c.ignored, "the plugin "+name)
+		}
 	}
 	for _, pc := range profile.PluginConfig {
 		switch args := pc.Args.(type) {
@@ -109,10 +137,20 @@ func (s *Situation) applyConfig() {
 	if len(c.ignored) > 0 {
 		s.Note("not modelled from the scheduler's configuration: %s", strings.Join(c.ignored, ", "))
 	}
-	switch ours, upstream := s.Plugins.PostFiltersWith(plugin.Name), s.Plugins.PostFiltersWith(names.DefaultPreemption); {
+	ours, upstream := s.Plugins.PostFiltersWith(plugin.Name), s.Plugins.PostFiltersWith(names.DefaultPreemption)
+	// An unknown plugin under multiPoint may be a PostFilter too.
+	others := slices.DeleteFunc(slices.Clone(c.unknown), func(name string) bool { return !s.Plugins.PostFiltersWith(name) })
+	if len(others) > 0 {
+		assumed := names.DefaultPreemption
+		if ours {
+			assumed = plugin.Name
+		}
+		s.Note("the answer is that of %s: the profile's plugin %s is unknown, and may evict other pods or none", assumed, strings.Join(others, " and "))
+	}
+	switch {
 	case ours && upstream:
 		s.Note("the profile enables both DefaultPreemption and %s: the answer is that of %[1]s alone", plugin.Name)
-	case upstream:
+	case upstream, !ours && len(others) > 0:
 		c.policy = decide.Policy{}
 	case !ours:
 		c.policy = decide.Policy{NeverEvict: labels.Everything()}
@@ -131,8 +169,12 @@ func (s *Situation) countedDifferently(b *policyv1.PodDisruptionBudget) bool {
 	return b.Status.CurrentHealthy < b.Status.ExpectedPods || x != nil && len(x.MatchLabels) == 0 && s.State.Release.Before(preemption.Release138)
 }
 
-// Configure applies the parts of the policy that depend on the preemptor and the time.
+// Configure applies what depends on the preemptor and the time: parts of the policy, and for a
+// pinned pod the checks of its kubelet.
 func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod, now time.Time) {
+	if node := PinnedTo(preemptor); node != "" {
+		e.Filters = kubeletFilters(node)
+	}
 	policy := s.Config.policy
 	// A flag may have replaced the configured budgets.
 	policy.Budgets = s.Evaluator.Budgets

@@ -25,6 +25,7 @@ type Ledger struct {
 	*scheduler.Profile
 	situation *Situation
 	quotas    admission.Quotas
+	mounts    mounts
 	created   int
 }
 
@@ -41,7 +42,7 @@ func (s *Situation) NewLedger() (*Ledger, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Ledger{Profile: profile, situation: s}
+	l := &Ledger{Profile: profile, situation: s, mounts: newMounts(s.State.Pods)}
 	if l.quotas, err = admission.NewQuotas(c); err != nil || s.Manifest == nil {
 		return l, err
 	}
@@ -70,6 +71,7 @@ func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal str
 	object.Spec.NodeName, object.Status = "", v1.PodStatus{}
 	object.DeletionTimestamp, object.DeletionGracePeriodSeconds, object.Finalizers = nil, nil, nil
 	if out.Object = &object; like.Spec.NodeName != "" { // a victim
+		object.Spec.EphemeralContainers = nil
 		admitted, err := admission.Replacement(&object, l.situation.Contents)
 		if err != nil {
 			return nil, err.Error(), nil
@@ -80,6 +82,9 @@ func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal str
 			return nil, "", err
 		}
 		out.Requests, out.GracePeriod, out.Priority, out.PreemptionPolicy = fresh.Requests, fresh.GracePeriod, fresh.Priority, fresh.PreemptionPolicy
+	}
+	if refusal, err := l.situation.Forbids(&object); err != nil || refusal != "" {
+		return nil, refusal, err
 	}
 	for i := range object.Spec.Volumes {
 		if refusal, err := l.createClaim(l.claimFor(&object, &object.Spec.Volumes[i])); err != nil || refusal != "" {
@@ -99,8 +104,24 @@ func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal str
 	return &out, "", nil
 }
 
+// Forbids returns why the pod's namespace does not admit it, quota limits aside, or "".
+func (s *Situation) Forbids(p *v1.Pod) (refusal string, err error) {
+	refusal, doubt, err := s.gate.Check(p)
+	if doubt != "" {
+		s.Note("%s", doubt)
+	}
+	return refusal, err
+}
+
+// Bind takes the volumes and devices that a pod gets on a node.
+func (l *Ledger) Bind(view preemption.View, p *preemption.Pod, n *preemption.Node) error {
+	l.mounts.add(p, mount{pod: p.Name, node: n.Name})
+	return l.Profile.Bind(view, p, n)
+}
+
 // Remove releases what a pod held.
 func (l *Ledger) Remove(p *preemption.Pod) error {
+	l.mounts.remove(p)
 	return errors.Join(l.quotas.Release(kube.PodOf(p)), l.Profile.Remove(p))
 }
 

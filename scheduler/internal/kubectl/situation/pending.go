@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -20,6 +21,7 @@ func (s *Situation) NotTried(pod *preemption.Pod) string {
 	switch {
 	case p.DeletionTimestamp != nil:
 		return BeingDeleted
+	case PinnedTo(pod) != "":
 	case SchedulerOf(p) != s.Scheduler:
 		return OtherScheduler + SchedulerOf(p)
 	case len(p.Spec.SchedulingGates) > 0:
@@ -84,6 +86,14 @@ func DeferredResize(p *v1.Pod) bool {
 // Unready reports whether the pod is known not to be ready.
 func Unready(p *v1.Pod) bool {
 	return slices.ContainsFunc(p.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == v1.PodReady && c.Status != v1.ConditionTrue })
+}
+
+// Patience is how long a terminating pod may be overdue before it counts as stuck.
+const Patience = time.Minute
+
+// Overdue reports whether a terminating pod is stuck.
+func (s *Situation) Overdue(p *preemption.Pod) bool {
+	return p.Termination != preemption.NotTerminating && s.Now.Sub(p.TerminatesAt) > Patience
 }
 
 // Static reports whether the pod mirrors a static pod of a kubelet.

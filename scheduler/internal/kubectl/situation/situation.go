@@ -45,6 +45,8 @@ type Situation struct {
 
 	objects                         scheduler.Objects // those of Contents, and of added nodes
 	planned                         map[types.NamespacedName]*v1.PersistentVolumeClaim
+	volumes                         map[string]*v1.PersistentVolume
+	gate                            *admission.Gate
 	created                         *preemption.Pod
 	devicesKnown, selectsNamespaces bool
 
@@ -64,6 +66,9 @@ func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, 
 		if err := manifest.ApplyTo(c); err != nil {
 			return nil, err
 		}
+		if len(manifest.Workloads) == 0 {
+			return nil, fmt.Errorf("the manifest creates no pods: %s", strings.Join(manifest.Warnings(), "; "))
+		}
 	}
 	if len(c.Cluster.Nodes) == 0 {
 		return nil, fmt.Errorf("the input has no nodes, so there is nowhere to go for any pod%s", strings.Join(append([]string{passedOver(c)}, c.Warnings()...), "; "))
@@ -81,6 +86,13 @@ func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, 
 		Classes:   kube.NewPriorityClasses(c.Cluster.PriorityClasses),
 		Drained:   map[string]bool{}, Failed: map[string]bool{}, Progress: func(string) {},
 		objects: c.Plugins, planned: map[types.NamespacedName]*v1.PersistentVolumeClaim{},
+	}
+	if s.gate, err = admission.NewGate(c, release); err != nil {
+		return nil, err
+	}
+	s.volumes = make(map[string]*v1.PersistentVolume, len(c.Plugins.PersistentVolumes))
+	for _, pv := range c.Plugins.PersistentVolumes {
+		s.volumes[pv.Name] = pv
 	}
 	s.State.Pods, s.aside = setAside(state.Pods)
 	s.State.Namespaces = namespaces(c)
@@ -132,8 +144,8 @@ func (s *Situation) resetPlugins() error {
 	return err
 }
 
-// Create creates the one new pod of a single cycle, with its claims. It returns nil if a
-// quota refuses the pod.
+// Create creates the one new pod of a single cycle, with its claims. It returns nil if the
+// pod is refused.
 func (s *Situation) Create(p *preemption.Pod) (*preemption.Pod, error) {
 	s.created = p
 	created, _, err := s.Plugins.Create(p)

@@ -3,6 +3,7 @@ package text
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,7 +16,9 @@ import (
 // History prints who was preempted for whom.
 func (p *Printer) History(h *explanation.History) error {
 	w := p.writer()
-	if len(h.Preemptions) == 0 {
+	if len(h.Preemptions) == 0 && slices.Contains(h.Warnings, history.NoEvents) {
+		w.paragraph("", "No preemption is under way; without Events the input does not tell of earlier ones.", bold)
+	} else if len(h.Preemptions) == 0 {
 		w.paragraph("", "No preemptions found.", bold)
 	} else {
 		t := newTable("WHEN", "VICTIM", "PRIORITY", "CLASS", "NODE", "BY", "PREEMPTOR", "ITS PRIORITY").shrinking(
@@ -112,17 +115,30 @@ func (p *Printer) Audit(a *explanation.Audit) error {
 	if len(count) > 0 {
 		w.printf("\n")
 	}
-	w.paragraph("", Findings(count[explanation.SeverityWarning], count[explanation.SeverityInfo]), bold)
+	w.paragraph("", auditVerdict(a, count[explanation.SeverityWarning], count[explanation.SeverityInfo]), bold)
 	p.warnings(w, a.Warnings)
 	return w.err
 }
 
-// Findings counts findings.
-func Findings(warnings, infos int) string {
-	if warnings+infos == 0 {
-		return "Nothing was found."
+// auditVerdict counts the findings, or says what was looked at in vain.
+func auditVerdict(a *explanation.Audit, warnings, infos int) string {
+	c := a.Checked
+	classes := fmt.Sprintf("%d PriorityClasses", c.Classes)
+	if c.Classes == 1 {
+		classes = "1 PriorityClass"
 	}
-	return fmt.Sprintf("%s to fix, %d for information.", plural(warnings, "finding"), infos)
+	scope := fmt.Sprintf("%s, %s and %s", plural(c.Pods, "pod"), plural(c.Budgets, "PDB"), classes)
+	switch {
+	case a.OnlyNew && warnings+infos == 0:
+		return fmt.Sprintf("The manifest adds no finding to %s; findings that exist without it: %d.", scope, a.Known)
+	case a.OnlyNew:
+		return fmt.Sprintf("%s to fix, %d for information; findings that exist without the manifest: %d.", plural(warnings, "new finding"), infos, a.Known)
+	case warnings+infos > 0:
+		return fmt.Sprintf("%s to fix, %d for information.", plural(warnings, "finding"), infos)
+	case c.Pods == 0:
+		return "There are no pods to check, so most checks did not run."
+	}
+	return "Nothing was found in " + scope + "."
 }
 
 // Risk prints by whom a pod could be evicted.
@@ -168,6 +184,8 @@ func riskVerdict(e *explanation.EvictionRisk) string {
 	switch {
 	case e.LowestPriority == nil:
 		return "No priority is high enough to evict it."
+	case e.NotTried > 0:
+		return fmt.Sprintf("Nothing that the scheduler tries now would evict it; %s that it does not try may, as may any of priority %d or more.", plural(e.NotTried, "pending pod"), *e.LowestPriority)
 	case len(e.Preemptors) > 0:
 		return fmt.Sprintf("Nothing that is pending would evict it now, though %s could; a pod of priority %d or more may.", plural(len(e.Preemptors), "pod"), *e.LowestPriority)
 	}
@@ -179,6 +197,9 @@ func (p *Printer) Capacity(c *explanation.Capacity) error {
 	w := p.writer()
 	w.paragraph("", fmt.Sprintf("Pods like %s/%s: priority %d, %s", c.Pod.Namespace, c.Pod.Name, c.Pod.Priority, amounts(c.Pod.Requests)), plain)
 	w.paragraph("", capacityVerdict(c), bold)
+	if c.Cause != "" {
+		w.paragraph("Why no more: ", c.Cause, plain)
+	}
 	if len(c.Nodes) > 0 {
 		w.section("By node")
 		t := newTable("NODE", "FREE", "WITH PREEMPTION", "VICTIMS").shrinking(shrinking{"WITH PREEMPTION", 6}, shrinking{"NODE", 16})

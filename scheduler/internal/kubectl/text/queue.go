@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/explain"
 )
 
 // states are the states of a pod in words, in the order in which they are counted.
@@ -28,7 +29,7 @@ func inWords(state string) string {
 }
 
 // Queue prints a line a pod, and what the pods come to.
-func (p *Printer) Queue(list *explanation.List) error {
+func (p *Printer) Queue(list *explain.Listed) error {
 	w := p.writer()
 	if len(list.Items) > 0 {
 		t := newTable("NAMESPACE", "NAME", "PRIORITY", "STATE", "NODE", "VIOLATIONS", "VICTIMS").shrinking(
@@ -49,6 +50,7 @@ func (p *Printer) Queue(list *explanation.List) error {
 		w.printf("\n")
 	}
 	w.paragraph("", Sum(list), bold)
+	p.down(w, list.Workloads)
 	if n := len(list.OtherVictims); n > 0 {
 		var names []string
 		for _, v := range list.OtherVictims {
@@ -56,7 +58,9 @@ func (p *Printer) Queue(list *explanation.List) error {
 		}
 		w.paragraph("", "Evicted for other pending pods or for replacements: "+listing(names, p.limit(n, 5))+".", plain)
 	}
-	p.problems(w, list.Consequences, func(x explanation.WorkloadOutcome) bool { return x.Failed || x.NotCreated > 0 })
+	p.problems(w, list.Consequences, len(list.Workloads), func(x explanation.WorkloadOutcome) bool {
+		return x.Failed || x.NotCreated > 0 || list.Short[explain.KeyOf(x)] || x.Evicted > 0 && x.Reason != ""
+	})
 	if len(list.LeftOut) > 0 {
 		w.section("Not tried")
 		t := newTable("NAMESPACE", "NAME", "REASON").shrinking(shrinking{"REASON", 30}, shrinking{"NAMESPACE", 9}, shrinking{"NAME", 16})
@@ -69,8 +73,8 @@ func (p *Printer) Queue(list *explanation.List) error {
 	return w.err
 }
 
-// Sum counts the pods of a queue by state.
-func Sum(list *explanation.List) string {
+// Sum counts the pods of a queue by state, and those that its workloads lack besides.
+func Sum(list *explain.Listed) string {
 	count := map[string]int{}
 	for i := range list.Items {
 		count[list.Items[i].State]++
@@ -83,8 +87,32 @@ func Sum(list *explanation.List) string {
 		}
 	}
 	total := len(list.Items) + len(list.LeftOut)
-	if total == 0 {
-		return "No pending pods."
+	notCreated, notRunning := 0, 0
+	for _, x := range list.Workloads {
+		if list.Short[explain.KeyOf(x)] {
+			notCreated += x.NotCreated
+			notRunning += x.Pending + x.Lost
+		}
 	}
-	return fmt.Sprintf("%s: %s.", plural(total, "pending pod"), strings.Join(parts, ", "))
+	var sentences []string
+	if total > 0 {
+		sentences = append(sentences, fmt.Sprintf("%s: %s.", plural(total, "pending pod"), strings.Join(parts, ", ")))
+	}
+	if notCreated > 0 {
+		sentences = append(sentences, plural(notCreated, "pod")+" never created.")
+	}
+	listed := count[explanation.StateNoHelp] + count[explanation.StateNotTried] - len(list.LeftOut)
+	switch others := notRunning - listed; {
+	case others > 0 && total == 0:
+		sentences = append(sentences, plural(others, "pod")+" not running at the end.")
+	case others > 0:
+		sentences = append(sentences, plural(others, "other pod")+" not running at the end.")
+	}
+	switch {
+	case len(sentences) > 0:
+		return strings.Join(sentences, " ")
+	case list.Known == 0:
+		return "No pending pods: the input has no pod that the question is about."
+	}
+	return "No pending pods."
 }

@@ -27,10 +27,11 @@ const shortTimeLine = 15
 // Simulation prints the outcome by workload, and then the details that are asked for.
 func (p *Printer) Simulation(ctx context.Context, x *explain.Played) error {
 	w := p.writer()
-	w.paragraph("", totals(x.Consequences), bold)
-	w.paragraph("", "Simulation: "+x.Report.Ending()+".", plain)
+	w.paragraph("", totals(x), bold)
+	p.down(w, x.Workloads)
+	w.paragraph("", "Simulation: "+x.Report.Ending()+"."+reconciled(x), plain)
 	p.workloads(w, x.Workloads)
-	p.problems(w, x.Consequences, func(x explanation.WorkloadOutcome) bool { return x.Reason != "" })
+	p.problems(w, x.Consequences, mostWorkloads, func(x explanation.WorkloadOutcome) bool { return x.Reason != "" })
 	var victims, untried []string
 	for _, e := range x.Report.Events {
 		if e.Kind == simulate.Evicted {
@@ -40,7 +41,7 @@ func (p *Printer) Simulation(ctx context.Context, x *explain.Played) error {
 	for _, pod := range x.LeftOut {
 		untried = append(untried, fmt.Sprintf("pod %s/%s is left out: %s", pod.Namespace, pod.Name, pod.Reason))
 	}
-	p.list(w, "Not tried", untried)
+	p.list(w, "Not tried", untried, 4)
 	var details strings.Builder
 	if n := len(x.Events); n > shortTimeLine && !p.Steps {
 		w.printf("\n")
@@ -62,7 +63,44 @@ func (p *Printer) Simulation(ctx context.Context, x *explain.Played) error {
 	return w.err
 }
 
-func totals(c explanation.Consequences) string {
+// mostWorkloads fit on the first screen.
+const mostWorkloads = 10
+
+// down names the workloads that are out of service at some time.
+func (p *Printer) down(w *writer, all []explanation.WorkloadOutcome) {
+	var names []string
+	for _, x := range all {
+		if x.Down {
+			names = append(names, explain.KeyOf(x).String())
+		}
+	}
+	if len(names) > 0 {
+		w.fit(terminal.Line("All replicas are down at once: " + listing(names, p.limit(len(names), 5)) + "."))
+	}
+}
+
+// reconciled says why the pods that are evicted are not as many as the evictions by preemption.
+func reconciled(x *explain.Played) string {
+	evicted, victims, evictions := 0, 0, 0
+	for _, w := range x.Workloads {
+		evicted += w.Evicted
+	}
+	for _, pod := range x.Pods {
+		victims += min(len(pod.Evictions), 1)
+		evictions += len(pod.Evictions)
+	}
+	text := ""
+	if evictions > victims {
+		text += fmt.Sprintf(" The %d evictions hit %s: a pod and its replacements count once.", evictions, plural(victims, "pod"))
+	}
+	if evicted > victims {
+		text += fmt.Sprintf(" Drains and node failures, not preemption, evict the other %s.", plural(evicted-victims, "pod"))
+	}
+	return text
+}
+
+func totals(played *explain.Played) string {
+	c := played.Consequences
 	var sum explanation.WorkloadOutcome
 	failed := 0
 	for _, x := range c.Workloads {
@@ -86,7 +124,14 @@ func totals(c explanation.Consequences) string {
 	mention(sum.NotCreated, ", %d not created")
 	mention(len(c.BlockedEvictions), ", %d blocking the drain")
 	mention(failed, "; %d "+noun(failed, "Job")+" failed")
-	return fmt.Sprintf("%s; %s broken.", text, plural(len(c.BrokenBudgets), "PDB"))
+	text += fmt.Sprintf("; %s broken", plural(len(c.BrokenBudgets), "PDB"))
+	switch {
+	case !played.HasPods:
+		text += " (the input has no pods)"
+	case !played.KnowsBudgets:
+		text += " (the input has none)"
+	}
+	return text + "."
 }
 
 func (p *Printer) workloads(w *writer, all []explanation.WorkloadOutcome) {
@@ -95,7 +140,7 @@ func (p *Printer) workloads(w *writer, all []explanation.WorkloadOutcome) {
 	}
 	t := newTable("NAMESPACE", "WORKLOAD", "STARTED", "EVICTED", "MOVED", "PENDING", "LOST", "REMOVED").shrinking(
 		shrinking{"REMOVED", 7}, shrinking{"NAMESPACE", 9}, shrinking{"STARTED", 7}, shrinking{"MOVED", 5}, shrinking{"LOST", 4}, shrinking{"WORKLOAD", 18})
-	shown := p.limit(len(all), 10)
+	shown := p.limit(len(all), mostWorkloads)
 	for _, x := range all[:shown] {
 		t.add(x.Namespace, x.Kind+"/"+x.Name, x.Started, x.Evicted, x.Moved, x.Pending, x.Lost, x.Removed)
 	}
@@ -106,8 +151,8 @@ func (p *Printer) workloads(w *writer, all []explanation.WorkloadOutcome) {
 }
 
 // problems prints the broken PDBs, a blocked drain, and why some workloads lack pods.
-func (p *Printer) problems(w *writer, c explanation.Consequences, wanted func(explanation.WorkloadOutcome) bool) {
-	var broken, blocked, short []string
+func (p *Printer) problems(w *writer, c explanation.Consequences, most int, wanted func(explanation.WorkloadOutcome) bool) {
+	var broken, blocked []string
 	for _, b := range c.BrokenBudgets {
 		var remarks []string
 		if b.Lasts {
@@ -127,26 +172,39 @@ func (p *Printer) problems(w *writer, c explanation.Consequences, wanted func(ex
 	for _, b := range c.BlockedEvictions {
 		blocked = append(blocked, fmt.Sprintf("%s/%s on %s, by %s %s", b.Pod.Namespace, b.Pod.Name, b.Node, noun(len(b.Budgets), "PDB"), strings.Join(b.Budgets, " and ")))
 	}
-	p.list(w, "The drain is blocked", blocked)
-	for _, x := range c.Workloads {
+	p.list(w, "The drain is blocked", blocked, 4)
+	p.list(w, "Workloads that lack pods", p.byReason(c.Workloads, wanted), most)
+}
+
+// byReason returns a line for each reason, with the workloads that have it.
+func (p *Printer) byReason(all []explanation.WorkloadOutcome, wanted func(explanation.WorkloadOutcome) bool) (lines []string) {
+	var reasons []string
+	names := map[string][]string{}
+	for _, x := range all {
 		if !wanted(x) {
 			continue
 		}
-		line := fmt.Sprintf("%s %s/%s: %s", x.Kind, x.Namespace, x.Name, x.Reason)
+		reason := x.Reason
 		if x.NotCreated > 0 {
-			line += fmt.Sprintf(" (%s never created)", plural(x.NotCreated, "pod"))
+			reason += fmt.Sprintf(" (%s never created)", plural(x.NotCreated, "pod"))
 		}
-		short = append(short, line)
+		if names[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		names[reason] = append(names[reason], explain.KeyOf(x).String())
 	}
-	p.list(w, "Workloads that lack pods", short)
+	for _, reason := range reasons {
+		lines = append(lines, listing(names[reason], p.limit(len(names[reason]), mostWorkloads))+": "+reason)
+	}
+	return lines
 }
 
-func (p *Printer) list(w *writer, title string, lines []string) {
+func (p *Printer) list(w *writer, title string, lines []string, most int) {
 	if len(lines) == 0 {
 		return
 	}
 	w.section(title)
-	shown := p.limit(len(lines), 4)
+	shown := p.limit(len(lines), most)
 	for _, line := range lines[:shown] {
 		w.fit("  - " + terminal.Line(line))
 	}

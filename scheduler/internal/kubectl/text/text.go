@@ -14,6 +14,7 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
 // A Printer prints reports.
@@ -73,6 +74,7 @@ func (p *Printer) Group(e *explanation.GroupExplanation) error {
 	w := p.writer()
 	w.paragraph("", fmt.Sprintf("Pod group %s/%s: priority %d, starts with %s", e.Namespace, e.Name, e.Priority, plural(e.MinCount, "pod")), plain)
 	w.paragraph("", GroupVerdict(&e.GroupDecision), bold)
+	p.cause(w, e.Cause)
 	p.assignments(w, &e.GroupDecision)
 	if len(e.WaitsFor) > 0 {
 		p.waiting(w, e.WaitsFor)
@@ -95,6 +97,13 @@ func (p *Printer) headline(w *writer, r *explain.Report) {
 		w.paragraph("", fmt.Sprintf("What if %s? Without the %s: %s.", c.Change, noun(len(c.Changes), "change"), inShort(c.Without)), plain)
 	}
 	w.paragraph("", Verdict(r), bold)
+	p.cause(w, r.Cause)
+}
+
+func (p *Printer) cause(w *writer, cause string) {
+	if cause != "" {
+		w.paragraph("Cause: ", cause, plain)
+	}
 }
 
 // Subject names the pod with what it asks for.
@@ -105,6 +114,13 @@ func Subject(r *explain.Report) string {
 
 // Verdict is the decision in one sentence.
 func Verdict(r *explain.Report) string {
+	if r.Cause != "" && (r.State == explanation.StateFits || r.State == explanation.StatePreempts) {
+		return strings.TrimSuffix(schedulerVerdict(r), ".") + "; but it does not start."
+	}
+	return schedulerVerdict(r)
+}
+
+func schedulerVerdict(r *explain.Report) string {
 	if r.PodGroup != nil {
 		return fmt.Sprintf("It belongs to the gang %s. %s", r.PodGroup.Name, GroupVerdict(r.PodGroup))
 	}
@@ -124,7 +140,12 @@ func Verdict(r *explain.Report) string {
 		return fmt.Sprintf("It fits nowhere as it is; preemption clears node %s: %s, %s.",
 			r.Explanation.Node, plural(len(r.Victims), "victim"), plural(r.PDBViolations, "PDB violation"))
 	}
-	if r.Outcome == explanation.Ineligible {
+	switch {
+	case situation.PinnedTo(r.Pod) != "":
+		return "It does not run on its node."
+	case r.Outcome == explanation.Fits || r.Outcome == explanation.Preempt:
+		return "It does not run in the end."
+	case r.Outcome == explanation.Ineligible:
 		return "It fits nowhere, and may not preempt: " + r.Reason
 	}
 	return "It fits nowhere, and preemption does not help."

@@ -14,8 +14,10 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// scalable reports whether the disruption controller can read the replicas of a kind.
-func scalable(kind string) bool { return kind != "Job" && kind != "DaemonSet" }
+// Scalable reports whether the disruption controller can read the replicas of a kind.
+func Scalable(kind string) bool {
+	return !slices.Contains([]string{"Job", "CronJob", "DaemonSet", "Node"}, kind)
+}
 
 func needsScale(a preemption.Availability) bool {
 	return a.MinAvailable == nil || a.MinAvailable.Percent
@@ -36,7 +38,7 @@ func covers(b *preemption.PodDisruptionBudget) func(*preemption.Pod) bool {
 func (x *Index) Budgets() (list []simulate.Budget) {
 	s, unscalable := x.situation, map[string][]*preemption.Pod{}
 	for _, key := range x.keys {
-		if !scalable(key.Kind) {
+		if !Scalable(key.Kind) {
 			unscalable[key.Namespace] = append(unscalable[key.Namespace], x.pods[key]...)
 		}
 	}
@@ -67,7 +69,7 @@ func (p *Plan) updateBudgets() error {
 		covered, affected, computable := covers(b), dump.Find(s.Manifest.Budgets(), b.Namespace, b.Name) != nil, true
 		expect := func(w *simulate.Workload) {
 			a.Expected += max(w.Replicas, len(w.Slots))
-			computable = computable && scalable(w.Owner.Kind)
+			computable = computable && Scalable(w.Owner.Kind)
 		}
 		for _, w := range p.Applied {
 			if covered(w.Sample) {

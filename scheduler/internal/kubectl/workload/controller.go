@@ -61,26 +61,45 @@ func member(p *preemption.Pod, outdated bool) simulate.Member {
 	return m
 }
 
+// Of returns the workload of a pod of the input, or nil.
+func (x *Index) Of(p *preemption.Pod) *simulate.Workload {
+	if key := x.KeyOf(p); x.Has(key) {
+		return x.existing(key)
+	}
+	return nil
+}
+
 // existing returns a workload that goes on with any rollout or scaling under way, if the
 // input has all that this takes.
 func (x *Index) existing(key Key) *simulate.Workload {
 	stored := x.stored(key)
-	if stored == nil || x.partial[key] || stored.Object.GetDeletionTimestamp() != nil || len(stored.Templates[0].Pod.Spec.Containers) == 0 {
+	if stored == nil {
+		w := x.replacing(key)
+		x.failingSet(key, w)
+		return w
+	}
+	if x.partial[key] || stored.Object.GetDeletionTimestamp() != nil || len(stored.Templates[0].Pod.Spec.Containers) == 0 {
 		return x.replacing(key)
 	}
 	t := &template{Template: stored.Templates[0], situation: x.situation, of: stored}
-	if t.Replicas > dump.MaxReplicas || t.Replicas < 0 || t.Pod.Spec.NodeName != "" {
+	if t.Replicas > dump.MaxReplicas || t.Replicas < 0 {
 		return x.replacing(key)
 	}
 	w := controller(t, x.pods[key], func(p *preemption.Pod) bool { return x.outdated(t, p) })
-	w.NewPod = func(name, node string) (*preemption.Pod, error) {
+	w.NewPod = x.tolerant(key, t)
+	return w
+}
+
+// tolerant makes the pods of a stored template, or none if they are refused: another team's broken
+// workload is no reason to give no answer.
+func (x *Index) tolerant(key Key, t *template) func(name, node string) (*preemption.Pod, error) {
+	return func(name, node string) (*preemption.Pod, error) {
 		p, err := t.newPod(name, node)
-		if err != nil { // another team's broken workload is no reason to give no answer
-			x.situation.Note("%s creates no pods: %v", stored, err)
+		if err != nil {
+			x.invalid[key] = err.Error()
 		}
 		return p, nil
 	}
-	return w
 }
 
 // outdated reports whether a pod is of an earlier revision than its stored workload.

@@ -20,6 +20,8 @@ type Key struct {
 	preemption.Owner
 }
 
+func (k Key) String() string { return k.Kind + " " + k.Namespace + "/" + k.Name }
+
 var (
 	throughReplicaSets = []string{"Deployment", "Rollout"}
 	revisionLabels     = map[string]string{
@@ -35,12 +37,15 @@ type Index struct {
 	pods      map[Key][]*preemption.Pod
 	keys      []Key // of the workloads with pods, in the order of the input
 	// partial marks workloads with pods that take no part, which must not be created again.
-	partial map[Key]bool
+	partial  map[Key]bool
+	failures map[Key]failure
+	invalid  map[Key]string // why admission refuses a stored template, once that has been tried
 }
 
 // NewIndex indexes the situation as it is now.
 func NewIndex(s *situation.Situation) *Index {
 	x := &Index{situation: s, objects: map[Key]metav1.Object{}, pods: map[Key][]*preemption.Pod{}, partial: map[Key]bool{}}
+	x.failures, x.invalid = map[Key]failure{}, map[Key]string{}
 	c := s.Contents
 	addObjects(x, "Deployment", c.Deployments)
 	addObjects(x, "ReplicaSet", c.ReplicaSets)
@@ -64,6 +69,7 @@ func NewIndex(s *situation.Situation) *Index {
 			x.partial[x.resolve(keyOf(p.Namespace, o.Kind, o.Name), p.Labels)] = true
 		}
 	}
+	x.findFailures()
 	return x
 }
 
@@ -79,7 +85,7 @@ func addObjects[P metav1.Object](x *Index, kind string, list []P) {
 
 // KeyOf returns the pod's workload. A pod without a controller is its own, of kind Pod.
 func (x *Index) KeyOf(p *preemption.Pod) Key {
-	if p.Owner == (preemption.Owner{}) || situation.Static(p) {
+	if p.Owner == (preemption.Owner{}) || p.Object != nil && situation.Static(p) {
 		return keyOf(p.Namespace, "Pod", p.Name)
 	}
 	return x.resolve(Key{p.Namespace, p.Owner}, p.Labels)
@@ -119,6 +125,21 @@ func (x *Index) Owns(key Key, p *preemption.Pod) bool {
 
 // Has reports whether the input has the workload's own object.
 func (x *Index) Has(key Key) bool { return x.objects[key] != nil }
+
+// Invalid returns why admission has refused a stored workload's template, or "".
+func (x *Index) Invalid(key Key) string { return x.invalid[key] }
+
+// PinnedTo returns the node that a pod of the input has from its template, or "".
+func (x *Index) PinnedTo(p *preemption.Pod) string {
+	node := kube.PodOf(p).Spec.NodeName
+	if node == "" {
+		return ""
+	}
+	if stored := x.stored(x.KeyOf(p)); stored == nil || stored.Templates[0].Pod.Spec.NodeName != node {
+		return ""
+	}
+	return node
+}
 
 // stored returns the workload as the cluster has it, or nil.
 func (x *Index) stored(key Key) *dump.Workload {

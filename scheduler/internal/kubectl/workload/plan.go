@@ -33,6 +33,9 @@ type Applied struct {
 	Sample *preemption.Pod
 }
 
+// ErrNoReplicas says that a manifest's only workload neither has nor wants pods.
+var ErrNoReplicas = errors.New("has no replicas, or is suspended or finished: give --replicas N")
+
 // NewPlan applies the situation's manifest. If more is positive it asks for that many more
 // pods of the manifest's only template instead. The changes apply to each new pod.
 func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Plan, error) {
@@ -65,7 +68,7 @@ func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Pla
 		}
 	}
 	if len(all) == 1 && p.Replicas() == 0 && len(p.Applied[0].Members) == 0 && all[0].Kind != "DaemonSet" {
-		return nil, fmt.Errorf("%s has no replicas, or is suspended or finished: give --replicas N", all[0])
+		return nil, fmt.Errorf("%s %w", all[0], ErrNoReplicas)
 	}
 	return p, p.updateBudgets()
 }
@@ -77,6 +80,11 @@ func (p *Plan) Replicas() int {
 		n += a.Replicas
 	}
 	return n
+}
+
+// Applies reports whether the workload is the manifest's.
+func (p *Plan) Applies(w *simulate.Workload) bool {
+	return slices.ContainsFunc(p.Applied, func(a *Applied) bool { return a.Workload == w })
 }
 
 // Sample returns a pod of a manifest with one template.
@@ -102,7 +110,7 @@ func (p *Plan) Series(n int) (pods []*preemption.Pod, err error) {
 
 // Others returns the workloads that the manifest does not touch.
 func (p *Plan) Others() (list []*simulate.Workload) {
-	for _, key := range p.keys {
+	for _, key := range slices.Concat(p.keys, p.podless()) {
 		if !p.claimed[key] {
 			list = append(list, p.existing(key))
 		}
@@ -150,6 +158,7 @@ func Copies(s *situation.Situation, pod *preemption.Pod, n int) (pods []*preempt
 func (p *Plan) addMore(t *template, n int) error {
 	t.Replicas = n
 	key := Key{t.of.Namespace, t.owner()}
+	p.forgetFailure(key, t)
 	w := controller(t, p.pods[key], func(pod *preemption.Pod) bool { return !t.resembles(pod) })
 	if len(w.Slots) > 0 && len(w.Members) > 0 {
 		w.Slots = ordinals(w, ordinal(slices.MaxFunc(append(p.existing(key).Slots, w.Members[0].Name), func(a, b string) int { return ordinal(a) - ordinal(b) }))+1)
@@ -202,6 +211,15 @@ func (p *Plan) apply(t *template) error {
 			t.Replicas = replicas
 		}
 	}
+	p.forgetFailure(key, t)
+	// An autoscaler leaves a workload without replicas alone.
+	if least := p.situation.Contents.MinReplicas(t.of); 0 < t.Replicas && t.Replicas < least {
+		if least > dump.MaxReplicas {
+			return fmt.Errorf("%s: its HorizontalPodAutoscaler has minReplicas %d: want at most the limit of %d", t.of, least, dump.MaxReplicas)
+		}
+		p.situation.Note("%s gets %d replicas, the minReplicas of its HorizontalPodAutoscaler; scaling by load is not modelled", t.of, least)
+		t.Replicas = least
+	}
 	rolls := !slices.Contains([]string{"Job", "ReplicaSet", "ReplicationController"}, key.Kind)
 	w := controller(t, pods, func(pod *preemption.Pod) bool { return rolls && (len(t.changes) > 0 || outdated(pod)) })
 	w.Update.Rescaled, p.claimed[key] = replicas != w.Replicas, true
@@ -213,13 +231,21 @@ func (p *Plan) apply(t *template) error {
 
 func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
 	var changes []string
-	if replicas != w.Replicas {
+	if replicas != w.Replicas && t.of.Kind != "DaemonSet" {
 		changes = append(changes, fmt.Sprintf("scaled from %d to %d", replicas, w.Replicas))
 	}
 	if slices.ContainsFunc(w.Members, func(m simulate.Member) bool { return m.Outdated }) {
 		changes = append(changes, "updated")
 		if _, custom := t.of.Object.(*metav1.PartialObjectMetadata); custom {
 			p.situation.Note("the update strategy of %s is not modelled: it is rolled like a default Deployment", t.of)
+		}
+	}
+	if w.Update.Paused && len(changes) > 0 {
+		p.situation.Note("%s is paused or has the strategy OnDelete: it keeps the pods that it has", t.of)
+	}
+	if t.of.Kind == "DaemonSet" {
+		if before := p.replacing(Key{w.Namespace, w.Owner}).Slots; len(before) != len(w.Slots) {
+			changes = append(changes, fmt.Sprintf("wanted on %d nodes instead of %d", len(w.Slots), len(before)))
 		}
 	}
 	p.situation.Note("%s exists and is %s, as by kubectl apply; --replicas N asks about N more pods", t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"))

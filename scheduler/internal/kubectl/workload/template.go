@@ -48,7 +48,11 @@ func (t *template) newPod(name, node string) (*preemption.Pod, error) {
 	if t.of.Kind != "Pod" {
 		pod.Owner = t.owner()
 	}
-	return t.situation.ApplyAll(t.changes, pod)
+	pod, err = t.situation.ApplyAll(t.changes, pod)
+	if err != nil || t.Pod.Spec.NodeName == "" {
+		return pod, err
+	}
+	return situation.Pin(pod, t.Pod.Spec.NodeName), nil
 }
 
 // object returns what the controller sends to the API server.
@@ -115,6 +119,9 @@ func (t *template) daemonNodes(existing []*preemption.Pod) (nodes []string) {
 	pod := t.object(t.of.Name, "")
 	affinity := nodeaffinity.GetRequiredNodeAffinity(pod)
 	for _, n := range t.situation.Cluster.Nodes() {
+		if pod.Spec.NodeName != "" && pod.Spec.NodeName != n.Name {
+			continue
+		}
 		node := kube.NodeOf(n)
 		_, repelled := corehelpers.FindMatchingUntoleratedTaint(klog.Background(), node.Spec.Taints, pod.Spec.Tolerations, func(t *v1.Taint) bool {
 			return t.Effect == v1.TaintEffectNoExecute || t.Effect == v1.TaintEffectNoSchedule && !has[n.Name]

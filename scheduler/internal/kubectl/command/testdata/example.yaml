@@ -80,3 +80,5 @@ warnings:
 - the node stays busy for up to 30s, the longest grace period of its victims
 - 'where the victims would go: shop/search-2 to node-a; nowhere: kube-system/logs-node-c;
   evictions that they cause in turn: 1'
+- 'the replacement of kube-system/logs-node-c stays pending: 0/4 nodes are available:
+  1 Insufficient cpu, 3 node(s) were not the pod''s target node'

@@ -1,0 +1,147 @@
+package audit
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+)
+
+// Change applies a manifest to the contents, and returns the findings that it adds.
+func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, wanted func(string, map[string]string) bool) (*explanation.Audit, error) {
+	now, known := situation.Now(c), map[subject]bool{}
+	before := subjectsOf(c)
+	for _, f := range Run(c, now, wanted).Findings {
+		for _, x := range before(f) {
+			known[x] = true
+		}
+	}
+	if err := m.ApplyTo(c); err != nil {
+		return nil, err
+	}
+	refused, err := rollOut(c, m, release)
+	if err != nil {
+		return nil, err
+	}
+	a, after := Run(c, now, wanted), subjectsOf(c)
+	all := len(a.Findings)
+	a.Findings = slices.DeleteFunc(a.Findings, func(f explanation.Finding) bool {
+		return !slices.ContainsFunc(after(f), func(x subject) bool { return !known[x] })
+	})
+	a.OnlyNew, a.Known = true, all-len(a.Findings)
+	a.Findings, a.Warnings = append(a.Findings, refused...), append(a.Warnings, m.Warnings()...)
+	return a, nil
+}
+
+// A subject is one object of a finding. Pods go by their controller, since a rollout renames them.
+type subject struct{ id, object string }
+
+func subjectsOf(c *dump.Contents) func(explanation.Finding) []subject {
+	controllers := map[string]string{}
+	for _, p := range c.Cluster.Pods {
+		if o := metav1.GetControllerOfNoCopy(p); o != nil {
+			controllers[pod(p)] = controllerKey(p.Namespace, o)
+		}
+	}
+	return func(f explanation.Finding) []subject {
+		list := []subject{{id: f.ID}}
+		for _, object := range f.Objects {
+			list = append(list, subject{f.ID, cmp.Or(controllers[object], object)})
+		}
+		return list
+	}
+}
+
+// rollOut gives the contents the pods of the manifest's workloads. It returns findings for those
+// whose pods would be refused.
+func rollOut(c *dump.Contents, m *dump.Manifest, release preemption.Release) ([]explanation.Finding, error) {
+	if len(m.Workloads) == 0 {
+		return nil, nil
+	}
+	addMissingNodes(c)
+	s, err := situation.New(c, release, nil, situation.Config{})
+	if err != nil {
+		return nil, err
+	}
+	s.Manifest = m // already applied
+	plan, err := workload.NewPlan(s, 0, nil)
+	if errors.Is(err, workload.ErrNoReplicas) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	pods, replaced := plan.Settled()
+	gone := map[*v1.Pod]bool{}
+	for _, p := range replaced {
+		gone[p] = true
+	}
+	c.Cluster.Pods = append(slices.DeleteFunc(c.Cluster.Pods, func(p *v1.Pod) bool { return gone[p] }), pods...)
+	changed := slices.Concat(pods, replaced)
+	for _, b := range c.Cluster.PodDisruptionBudgets {
+		selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+		selects := func(p *v1.Pod) bool { return p.Namespace == b.Namespace && selector.Matches(labels.Set(p.Labels)) }
+		if err == nil && slices.ContainsFunc(changed, selects) {
+			b.Status = policyv1.PodDisruptionBudgetStatus{} // it is about the pods before
+		}
+	}
+	return refusals(s, plan)
+}
+
+// addMissingNodes adds stand-ins, since an audit needs no nodes but a plan does.
+func addMissingNodes(c *dump.Contents) {
+	have := map[string]bool{"": true}
+	for _, n := range c.Cluster.Nodes {
+		have[n.Name] = true
+	}
+	add := func(name string) {
+		if !have[name] {
+			have[name] = true
+			c.Cluster.Nodes = append(c.Cluster.Nodes, &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		}
+	}
+	for _, p := range c.Cluster.Pods {
+		add(p.Spec.NodeName)
+	}
+	if len(c.Cluster.Nodes) == 0 {
+		add("any")
+	}
+}
+
+func refusals(s *situation.Situation, plan *workload.Plan) (found []explanation.Finding, err error) {
+	samples := slices.Clone(plan.Pods)
+	for _, a := range plan.Applied {
+		if a.Replicas > 0 {
+			samples = append(samples, a.Sample)
+		}
+	}
+	for _, p := range samples {
+		refusal, err := s.Forbids(kube.PodOf(p))
+		if err != nil {
+			return nil, err
+		}
+		if refusal = cmp.Or(refusal, plan.Refusal(p)); refusal == "" {
+			continue
+		}
+		key := plan.KeyOf(p)
+		found = append(found, explanation.Finding{
+			ID: "pods-refused", Severity: explanation.SeverityWarning, Problem: fmt.Sprintf("%s: %s", key, refusal),
+			Why: "the API server does not create its pods", Fix: "change the pod template, or the settings of the namespace",
+			Objects: []string{strings.ToLower(key.Kind) + "/" + key.Namespace + "/" + key.Name},
+		})
+	}
+	return found, nil
+}

@@ -1,0 +1,205 @@
+package explain
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/kubernetes/pkg/apis/scheduling"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+	"example.com/preemption/simulate"
+)
+
+// causeOf says why a pod does not run after the decision on it alone, or "" if it does.
+func causeOf(ctx context.Context, s *situation.Situation, r *Report) (string, error) {
+	roll := func() rollout { return rolloutOf(s, s.Cluster, workload.NewIndex(s).Of(r.Pod)) }
+	x := r.Examination
+	switch {
+	case r.State == explanation.StateNotTried:
+		return "", nil
+	case r.Gang != nil && r.State == explanation.StateNoHelp:
+		g, err := GangOf(s, r.Pod)
+		if err != nil {
+			return "", err
+		}
+		return gangCause(ctx, s, g)
+	case r.StateReason != "": // what it waits for is stuck
+		return r.StateReason, nil
+	case r.Gang != nil:
+		return "", nil
+	case r.State == explanation.StateNoHelp:
+		return infeasible(s, x, roll())
+	}
+	if i := slices.IndexFunc(x.Delete, situation.Static); i >= 0 {
+		return fmt.Sprintf("its victim %s is a static pod, which keeps running", x.Delete[i]), nil
+	}
+	nodes := []*preemption.Node{s.Cluster.Node(r.Node)}
+	if r.State == explanation.StateFits && r.Node != r.Pod.NominatedNode {
+		nodes = x.FitNodes
+		if n, _ := s.Plugins.Obstructed(s.Cluster, r.Pod, nodes); n == nil {
+			return "", nil // without scoring the nodes
+		}
+		var err error
+		if nodes, err = s.Plugins.Best(s.Cluster, r.Pod, nodes); err != nil {
+			return "", err
+		}
+	}
+	if !slices.Contains(nodes, nil) {
+		if n, why := s.Plugins.Obstructed(s.Cluster, r.Pod, nodes, x.Delete...); n != nil {
+			return join(why, roll().keeps(r.Pod)), nil
+		}
+	}
+	return "", nil
+}
+
+// infeasible says why no node is feasible: the scheduler's count of reasons, and what is behind it.
+func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout) (string, error) {
+	pod := x.Preemptor
+	if node := situation.PinnedTo(pod); node != "" {
+		return rejectedByKubelet(x, node), nil
+	}
+	event, err := message(s, x)
+	if err != nil {
+		return "", err
+	}
+	filters, _, _ := strings.Cut(event, ". ")
+	parts := []string{roll.deleteByHand(pod), strings.TrimSuffix(filters, ".")}
+	if why := x.PreemptionMessage(); strings.Contains(why, preemption.ReasonProtectedBy) {
+		parts = append(parts, "preemption: "+why)
+	}
+	var volumes []string
+	for i := range x.Nodes {
+		if len(volumes) < 3 { // each takes a look at the pod's claims
+			volumes = appendNew(volumes, volumeDetail(s, pod, &x.Nodes[i]))
+		}
+	}
+	blocked, err := roll.blocks(s, x)
+	return join(append(append(parts, volumes...), blocked)...), err
+}
+
+func rejectedByKubelet(x *preemption.Examination, node string) string {
+	i := slices.IndexFunc(x.Nodes, func(n preemption.NodeReport) bool { return n.Node.Name == node })
+	if i < 0 {
+		return fmt.Sprintf("spec.nodeName names node %s, which does not exist", node)
+	}
+	text := fmt.Sprintf("spec.nodeName bypasses the scheduler, and the kubelet of node %s rejects it: %s", node, x.Nodes[i].Filter.Message())
+	if x.Preemptor.Priority >= scheduling.SystemCriticalPriority {
+		text += "; that a kubelet evicts pods for a critical one is not modelled"
+	}
+	return text
+}
+
+// examineFilters asks every node about a pod, without the dry runs of preemption unless the policy
+// may be what protects the victims. They cost many times as much.
+func examineFilters(ctx context.Context, s *situation.Situation, e *preemption.Evaluator, pod *preemption.Pod) (*preemption.Examination, error) {
+	if e.Budgets != preemption.BudgetsRespected {
+		patient := *pod
+		patient.PreemptionPolicy = preemption.PreemptNever
+		pod = &patient
+	}
+	return e.Examine(ctx, s.Cluster, pod)
+}
+
+// causes finds out why each pod is pending at the end of a simulation, by its first name.
+func causes(ctx context.Context, s *situation.Situation, l *situation.Ledger, r *simulate.Report) (map[podKey]string, error) {
+	// Replicas are alike but for these, so one examination serves them all.
+	type shape struct {
+		workload         *simulate.Workload
+		owner            preemption.Owner
+		node, pod, group string
+	}
+	found, byShape := map[podKey]string{}, map[shape]string{}
+	rollouts := map[*simulate.Workload]rollout{}
+	for i := range r.Pods {
+		p := &r.Pods[i]
+		if p.State != simulate.Pending {
+			continue
+		}
+		if _, known := rollouts[p.Workload]; !known {
+			rollouts[p.Workload] = rolloutOf(s, r.Cluster(), p.Workload)
+		}
+		roll := rollouts[p.Workload]
+		if p.Bound {
+			found[keyOf(p.Pod)] = join(p.Reason, roll.keeps(p.Now))
+			continue
+		}
+		key := shape{workload: p.Workload, owner: p.Now.Owner, node: p.Node, group: p.Now.Group}
+		if p.Workload == nil || len(p.Workload.Slots) > 0 {
+			key.pod = p.Now.String()
+		}
+		if byShape[key] == "" {
+			cause, err := pendingCause(ctx, s, l, r, p, roll)
+			if err != nil {
+				return nil, err
+			}
+			byShape[key] = cause
+		}
+		found[keyOf(p.Pod)] = byShape[key]
+	}
+	return found, nil
+}
+
+func pendingCause(ctx context.Context, s *situation.Situation, l *situation.Ledger, r *simulate.Report, p *simulate.PodReport, roll rollout) (string, error) {
+	d, err := r.Retry(p)
+	if err != nil {
+		return "", err
+	}
+	now := s.During(d, l)
+	if p.Node != "" {
+		if waits := terminating(now, p.Node, func(*preemption.Pod) bool { return true }); len(waits) > 0 {
+			return join(fmt.Sprintf("it waits on node %s for %s to terminate", p.Node, named(waits)), stuck(waits)), nil
+		}
+		return p.Reason, nil
+	}
+	if strings.HasPrefix(p.Reason, "for ") { // members of its gang
+		return "it waits " + p.Reason, nil
+	}
+	x, err := examineFilters(ctx, now, &d.Evaluator, d.Pods[0])
+	if err != nil || x.Outcome == preemption.OutcomeFits { // by itself, but its gang does not
+		return p.Reason, err
+	}
+	cause, err := infeasible(now, x, roll)
+	switch {
+	case p.Now.Group != "":
+		cause = join(p.Reason, cause)
+	case p.Now.PreemptionPolicy == preemption.PreemptNever && situation.PinnedTo(p.Now) == "":
+		cause = join(cause, "its preemptionPolicy is Never")
+	}
+	return cause, err
+}
+
+// gangCause says why a gang does not fit as it is.
+func gangCause(ctx context.Context, s *situation.Situation, g *Gang) (string, error) {
+	for i, pod := range g.Members {
+		if i > 0 && maps.Equal(pod.Requests, g.Members[i-1].Requests) {
+			continue // members of one size are mostly alike, and a gang may have thousands
+		}
+		x, err := examineFilters(ctx, s, s.EvaluatorFor(pod), pod)
+		if err != nil {
+			return "", err
+		}
+		if x.Outcome != preemption.OutcomeFits {
+			cause, err := infeasible(s, x, rollout{})
+			return fmt.Sprintf("for member %s, %s", pod.Name, cause), err
+		}
+	}
+	return fmt.Sprintf("its members fit one by one, but the nodes cannot hold %d of them together", g.MinCount), nil
+}
+
+// join joins the parts that are not empty.
+func join(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+}
+
+func appendNew(list []string, x string) []string {
+	if x == "" || slices.Contains(list, x) {
+		return list
+	}
+	return append(list, x)
+}

@@ -1,0 +1,130 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/simulate"
+)
+
+// A rollout is a workload with the pods of an earlier template that it still has. It may be zero.
+type rollout struct {
+	workload *simulate.Workload
+	old      []*preemption.Pod
+}
+
+// rolloutOf finds the old pods of a workload, which may be nil, in a later state of the cluster.
+func rolloutOf(s *situation.Situation, later *preemption.Cluster, w *simulate.Workload) rollout {
+	if w == nil {
+		return rollout{}
+	}
+	r := rollout{workload: w}
+	for _, m := range w.Members {
+		p := later.Pod(w.Namespace, m.Name)
+		// A StatefulSet's new pod has the name of the old one, but not its object.
+		if m.Outdated && p != nil && p.Termination == preemption.NotTerminating && kube.PodOf(p) == kube.PodOf(s.Cluster.Pod(w.Namespace, m.Name)) {
+			r.old = append(r.old, p)
+		}
+	}
+	return r
+}
+
+func (r rollout) isOld(pod *preemption.Pod) bool {
+	return slices.ContainsFunc(r.old, func(p *preemption.Pod) bool { return p.Name == pod.Name })
+}
+
+// deleteByHand says that a pod which is not ready will never get the new template, or returns "".
+func (r rollout) deleteByHand(pod *preemption.Pod) string {
+	if !r.isOld(pod) || len(r.workload.Slots) == 0 {
+		return ""
+	}
+	w, why := r.workload, ""
+	switch {
+	case w.Owner.Kind == "StatefulSet" && slices.Index(w.Slots, pod.Name) < w.Update.Partition:
+		return fmt.Sprintf("pod %s keeps the old template, because it is below the partition or about to be removed", pod.Name)
+	case w.Update.Paused:
+		why = "the strategy OnDelete replaces no pod"
+	case w.Ordered:
+		why = "an OrderedReady StatefulSet does not replace a pod that is not ready"
+	default:
+		return ""
+	}
+	return fmt.Sprintf("pod %s has the old template, and %s: delete it by hand (kubectl delete pod %[1]s -n %[3]s)", pod.Name, why, pod.Namespace)
+}
+
+// surges reports whether the rollout keeps old pods running until this new one is ready.
+func (r rollout) surges(pod *preemption.Pod) bool {
+	return len(r.old) > 0 && !r.isOld(pod) && r.workload.Owner.Kind != "StatefulSet" && r.workload.Update.MaxSurge > 0 && !r.workload.Update.Paused
+}
+
+// wayOut names the setting with which old pods go first.
+func (r rollout) wayOut() string {
+	if r.workload.Owner.Kind == "DaemonSet" {
+		return "set maxSurge: 0 and maxUnavailable: 1"
+	}
+	return "use the strategy Recreate, or a higher maxUnavailable"
+}
+
+// keeps says that the old pods, one of which holds a disk, wait for a new one. It may return "".
+func (r rollout) keeps(pod *preemption.Pod) string {
+	if !r.surges(pod) {
+		return ""
+	}
+	return fmt.Sprintf("the rollout keeps the old pod %s until a new one is ready: use the strategy Recreate", r.old[0].Name)
+}
+
+// blocks names the old pods that stay for a pod which has no node, and says whether they are what
+// is in its way. It may return "".
+func (r rollout) blocks(s *situation.Situation, x *preemption.Examination) (string, error) {
+	if !r.surges(x.Preemptor) {
+		return "", nil
+	}
+	prepared, err := preemption.All(s.Evaluator.Filters...).Prepare(x.Preemptor, s.Cluster)
+	if err != nil || prepared == nil {
+		return "", err
+	}
+	onNode := map[string][]*preemption.Pod{}
+	for _, p := range r.old {
+		onNode[p.NodeName] = append(onNode[p.NodeName], p)
+	}
+	for i := range x.Nodes {
+		n := &x.Nodes[i]
+		old := onNode[n.Node.Name]
+		if len(old) == 0 || n.Filter.Code != preemption.Unschedulable {
+			continue
+		}
+		fits, err := fitsWithout(prepared, n.Node, old)
+		if err != nil {
+			return "", err
+		}
+		if fits {
+			return fmt.Sprintf("it would fit on node %s without the old pod %s, which the rollout keeps until a new one is ready: %s",
+				n.Node.Name, someOf(podNames(old)), r.wayOut()), nil
+		}
+	}
+	return "the rollout stalls and keeps the old pod " + someOf(podNames(r.old)), nil
+}
+
+func fitsWithout(prepared preemption.Prepared, n *preemption.Node, pods []*preemption.Pod) (bool, error) {
+	run, err := prepared.Begin(n)
+	if err != nil {
+		return false, err
+	}
+	for _, p := range pods {
+		if err := run.Remove(p, n); err != nil {
+			return false, err
+		}
+	}
+	status, err := run.Fits()
+	return status.Fits(), err
+}
+
+func podNames(pods []*preemption.Pod) (names []string) {
+	for _, p := range pods {
+		names = append(names, p.Name)
+	}
+	return names
+}

@@ -1,0 +1,67 @@
+package explain
+
+import (
+	"slices"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
+	"example.com/preemption/simulate"
+)
+
+// KeyOf identifies the workload of an outcome.
+func KeyOf(w explanation.WorkloadOutcome) workload.Key {
+	return workload.Key{Namespace: w.Namespace, Owner: preemption.Owner{Kind: w.Kind, Name: w.Name}}
+}
+
+// short returns the workloads that the question is about and that end without a pod which they
+// want. Victims of other pods count only if the question is about their workload.
+func (q Queue) short(s *situation.Situation, r *simulate.Report, c explanation.Consequences) map[workload.Key]bool {
+	short, concerned := map[workload.Key]bool{}, q.concerned(s)
+	for _, w := range c.Workloads {
+		wanted := q.Wanted != nil && slices.ContainsFunc(q.Plan.Specimens(KeyOf(w)), q.Wanted)
+		whole := w.Applied || wanted && q.OneWorkload
+		if (w.Applied || wanted) && w.NotCreated > 0 || whole && w.Lost > 0 {
+			short[KeyOf(w)] = true
+		}
+	}
+	for _, p := range r.Pods {
+		victim := len(p.Evictions) > 0 && p.Pod.NodeName != "" && !p.Bound
+		counts := !victim || q.OneWorkload || q.Wanted == nil
+		if p.State == simulate.Pending && counts && concerned(p.Pod) {
+			short[workloadOf(q.Plan, p.Workload, p.Pod)] = true
+		}
+	}
+	return short
+}
+
+// concerned returns the test for the pods, pending or not, that the question is about.
+func (q Queue) concerned(s *situation.Situation) func(*preemption.Pod) bool {
+	if q.Wanted != nil {
+		return q.Wanted
+	}
+	return q.subjects(s)
+}
+
+// noteUnready keeps a workload whose pods all have nodes from passing for a healthy one.
+func (q Queue) noteUnready(s *situation.Situation, r *simulate.Report) {
+	if q.Wanted != nil && !q.OneWorkload {
+		return
+	}
+	concerned := q.concerned(s)
+	var unready []string
+	for _, p := range s.State.Pods {
+		object := kube.PodOf(p)
+		if p.NodeName == "" || !situation.Unready(object) || s.CannotStart(p) != "" || !concerned(p) {
+			continue
+		}
+		if end := r.Cluster().Pod(p.Namespace, p.Name); end != nil && kube.PodOf(end) == object && end.Termination == preemption.NotTerminating {
+			unready = append(unready, p.String())
+		}
+	}
+	if len(unready) > 0 {
+		s.Note("pods that have a node but are not ready, for a reason that kubectl describe tells: %s", someOf(unready))
+	}
+}

@@ -1,0 +1,56 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+)
+
+// Settled returns the pods that the manifest's workloads have once all are rolled out, and the
+// existing pods that these stand for. Nothing is scheduled: each new pod is on a stand-in node.
+func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
+	s := p.situation
+	for _, pod := range p.Pods {
+		if have := s.Cluster.Pod(pod.Namespace, pod.Name); have != nil {
+			replaced = append(replaced, kube.PodOf(have))
+		}
+		pods = append(pods, bound(pod, pod.Name))
+	}
+	for _, a := range p.Applied {
+		var current []*v1.Pod
+		like := bound(a.Sample, "")
+		for _, m := range a.Members {
+			object := kube.PodOf(s.Cluster.Pod(a.Namespace, m.Name))
+			replaced = append(replaced, object)
+			if !m.Outdated && object.DeletionTimestamp == nil {
+				current = append(current, object)
+			}
+		}
+		if len(a.Members) > 0 {
+			// A new ReplicaSet's name must not make a known finding look new.
+			like.OwnerReferences = slices.Concat(current, replaced[len(replaced)-1:])[0].OwnerReferences
+		}
+		wanted := a.Replicas
+		if a.Owner.Kind == "DaemonSet" {
+			wanted = cmp.Or(wanted, max(len(a.Members), 1)) // the input may lack its nodes
+		}
+		pods = append(pods, current[:min(len(current), wanted)]...)
+		for i := len(current); i < wanted; i++ {
+			pod := *like
+			pod.Name = fmt.Sprintf("%s-new-%d", a.Owner.Name, i+1)
+			pods = append(pods, &pod)
+		}
+	}
+	return pods, replaced
+}
+
+func bound(p *preemption.Pod, name string) *v1.Pod {
+	object := *kube.PodOf(p)
+	object.Name, object.Spec.NodeName, object.Spec.Priority = name, "<any>", &p.Priority
+	return &object
+}
