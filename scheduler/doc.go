@@ -3,11 +3,11 @@
 // decision.
 //
 // The plugins are those of the default profile of kube-scheduler 1.37 that need
-// no API server: node name, unschedulable, taints, node affinity, volumes,
-// declared features, topology spread and affinity between pods. They run as they
-// do there, with the state of their PreFilter and its AddPod and RemovePod, on
-// node infos of their own. Resources and host ports are left to the library's
-// own filters, which give the same answers and let it decide without running
+// no API server: node name, unschedulable, node affinity, volumes, declared
+// features and affinity between pods. They run as they do there, with the state
+// of their PreFilter and its AddPod and RemovePod, on node infos of their own.
+// Resources, host ports, taints and topology spread are left to the library's own
+// filters, which follow the cluster's release and let it decide without running
 // anything:
 //
 //	s, err := scheduler.New(scheduler.Objects{Namespaces: namespaces})
