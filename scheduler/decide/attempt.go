@@ -113,6 +113,9 @@ func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, agr
 // decide brings the state in step and asks the library. It returns why the decision is
 // left to kube-scheduler, if it is.
 func (a *attempt) decide() (left string) {
+	if a.custom {
+		return "the dry run is a custom one"
+	}
 	if a.pod.Spec.NodeName != "" {
 		return "the pod is on a node and preempts for its resize"
 	}

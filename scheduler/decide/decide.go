@@ -19,6 +19,7 @@ package decide
 
 import (
 	"context"
+	"reflect"
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
@@ -57,6 +58,7 @@ type Decider struct {
 	handle    fwk.Handle
 	features  feature.Features
 	evaluator *upstream.Evaluator // kube-scheduler's own, over all nodes it likes
+	custom    bool                // its dry run is not DefaultPreemption's
 	options   Options
 	profile   profile
 	policy    Policy
@@ -69,6 +71,9 @@ type Decider struct {
 
 // New returns a Decider in the place of preemption.NewEvaluator with the same
 // arguments. It must be called before the informers of the handle are started.
+//
+// The library knows the rules of DefaultPreemption only. With any other dry run, kube-scheduler's
+// own search makes every decision, within the [Policy].
 func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *upstream.Executor, features feature.Features, options Options) (*Decider, error) {
 	state, err := newState(handle, features)
 	if err != nil {
@@ -79,12 +84,20 @@ func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *up
 		handle:    handle,
 		features:  features,
 		evaluator: evaluator,
+		custom:    !isDefaultPreemption(dryRun),
 		options:   options,
 		profile:   profile{handle: handle, features: features},
 		evictions: evictions{executor: executor},
 		held:      heldPods{pods: map[types.UID]heldPod{}},
 		state:     state,
 	}, nil
+}
+
+// isDefaultPreemption goes by the name of the type, which this package may not import.
+func isDefaultPreemption(dryRun upstream.Interface) bool {
+	t := reflect.TypeOf(dryRun)
+	return t != nil && t.Kind() == reflect.Pointer && t.Elem().Name() == "DefaultPreemption" &&
+		t.Elem().PkgPath() == "k8s.io/kubernetes/pkg/scheduler/framework/plugins/defaultpreemption"
 }
 
 // Preempt does what Evaluator.Preempt of kube-scheduler does, with the library

@@ -156,9 +156,10 @@ func leastImportantFirst(victims []*upstream.DomainVictim, more func(a, b upstre
 	return pods
 }
 
-// mayEvict is kube-scheduler's test of a potential victim: priority and IsEligiblePod.
+// mayEvict is kube-scheduler's test of a potential victim: priority and IsEligiblePod. A custom
+// dry run has its own idea of priorities.
 func (d *Decider) mayEvict(preemptor *v1.Pod, v *upstream.DomainVictim) bool {
-	if v.Priority() >= corev1helpers.PodPriority(preemptor) {
+	if !d.custom && v.Priority() >= corev1helpers.PodPriority(preemptor) {
 		return false
 	}
 	if eligible := d.isEligiblePod(); eligible != nil {
