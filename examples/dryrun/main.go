@@ -1,0 +1,47 @@
+// Dryrun decides on a preemption without a Cluster, over a DryRun of its own, as a plugin of a
+// scheduling framework does. It is the first route of docs/writing-a-scheduler.md.
+package main
+
+import (
+	"fmt"
+	"log"
+
+	"example.com/preemption"
+)
+
+const gpu = "example.com/gpu"
+
+func pod(name, on string, priority int32, gpus int64) *preemption.Pod {
+	return &preemption.Pod{Namespace: "lab", Name: name, NodeName: on, Priority: priority, Requests: preemption.Resources{gpu: gpus}}
+}
+
+func main() {
+	batch, train := pod("batch", "b", 10, 4), pod("train", "", 100, 4)
+	nodes := []node{
+		{Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{pod("notebook", "a", 50, 4)}},
+		{Node: &preemption.Node{Name: "b", Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{batch}},
+	}
+	try := func(when string, p *preemption.Pod) {
+		outcome, c, err := preempt(p, nodes, nil)
+		switch {
+		case err != nil:
+			log.Fatal(err)
+		case c == nil:
+			fmt.Printf("%s: %s\n", when, outcome)
+		default:
+			fmt.Printf("%s: %s on %s, victims %v\n", when, outcome, c.Node.Name, c.Pods())
+		}
+	}
+
+	patient := pod("report", "", 100, 4)
+	patient.PreemptionPolicy = preemption.PreemptNever
+	try("with the policy Never", patient)
+	try("with a low priority", pod("test", "", 10, 4))
+	try("at first", train)
+
+	batch.Termination, train.NominatedNode, nodes[1].nominated = preemption.TerminatingByPreemption, "b", []*preemption.Pod{train}
+	try("while the victim terminates", train)
+
+	nodes[1].pods = nil
+	try("once it is gone", train)
+}
