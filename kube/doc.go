@@ -1,6 +1,9 @@
 // Package kube converts Kubernetes objects to the plain data of package preemption, and
 // leads from a decision back to the objects.
 //
+// It is package stable with pod groups and the newer fields of pods, for which it needs
+// k8s.io/api 0.37.
+//
 // [Objects.State] converts a whole list or dump. [Pod], [Node], [Namespace],
 // [DisruptionBudget], [PodGroup] and [CompositePodGroup] convert one object. A [Tracker] keeps
 // a cluster up to date from informers; package client sets those up. [PodOf] and [NodeOf]

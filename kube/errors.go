@@ -1,33 +1,34 @@
 package kube
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
+	"errors"
+
+	"example.com/preemption/kube/stable"
 )
 
 // An ObjectError says which object could not be converted. It wraps an aggregate
 // of *field.Error, one for each field that is at fault.
-type ObjectError struct {
-	Kind            string
-	Namespace, Name string // Namespace is "" for a node
-	Err             error
-}
+type ObjectError stable.ObjectError
 
-func (e *ObjectError) Error() string {
-	name := e.Name
-	if e.Namespace != "" {
-		name = e.Namespace + "/" + name
-	}
-	return e.Kind + " " + name + ": " + e.Err.Error()
-}
+func (e *ObjectError) Error() string { return (*stable.ObjectError)(e).Error() }
 
 // Unwrap returns what is wrong with the object.
 func (e *ObjectError) Unwrap() error { return e.Err }
 
-// objectError returns nil if nothing is wrong.
-func objectError(kind string, o metav1.Object, wrong field.ErrorList) error {
-	if len(wrong) == 0 {
-		return nil
+// ownError gives the ObjectErrors of package stable, single or joined, this package's type.
+func ownError(err error) error {
+	switch e := err.(type) {
+	case *stable.ObjectError:
+		return (*ObjectError)(e)
+	case interface{ Unwrap() []error }:
+		var errs []error
+		for _, joined := range e.Unwrap() {
+			errs = append(errs, ownError(joined))
+		}
+		return errors.Join(errs...)
 	}
-	return &ObjectError{kind, o.GetNamespace(), o.GetName(), wrong.ToAggregate()}
+	return err
 }
+
+// own is ownError for a converter's results.
+func own[T any](x T, err error) (T, error) { return x, ownError(err) }

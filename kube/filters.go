@@ -2,12 +2,12 @@ package kube
 
 import (
 	"fmt"
-	"slices"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"example.com/preemption"
+	"example.com/preemption/kube/stable"
 )
 
 // Filters returns [preemption.DefaultFilters], which cover all that [Pod] converts.
@@ -70,17 +70,4 @@ func (matches affinityRun) Fits() (preemption.Status, error) {
 
 // Unjudged lists the fields of a pod that restrict its placement in ways that
 // [Filters] overlook.
-func Unjudged(p *v1.Pod) []string {
-	var fields []string
-	note := func(overlooked bool, path string) {
-		if overlooked {
-			fields = append(fields, path)
-		}
-	}
-	note(slices.ContainsFunc(p.Spec.Volumes, func(v v1.Volume) bool {
-		return v.PersistentVolumeClaim != nil || v.Ephemeral != nil
-	}), "spec.volumes")
-	note(len(p.Spec.ResourceClaims) > 0, "spec.resourceClaims")
-	note(len(p.Spec.SchedulingGates) > 0, "spec.schedulingGates")
-	return fields
-}
+func Unjudged(p *v1.Pod) []string { return stable.Unjudged(p) }

@@ -1,10 +1,6 @@
 package kube
 
 import (
-	"errors"
-	"fmt"
-	"slices"
-
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
@@ -12,6 +8,8 @@ import (
 	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
 
 	"example.com/preemption"
+	"example.com/preemption/kube/internal/list"
+	"example.com/preemption/kube/stable"
 )
 
 // Objects are the objects of a cluster that a decision depends on. Their order
@@ -39,65 +37,34 @@ type Objects struct {
 // Left out, as they are by kube-scheduler, are finished pods and pods on nodes
 // that are not there (any more).
 func (o *Objects) State(release preemption.Release) (preemption.ClusterState, error) {
-	s := preemption.ClusterState{Release: release, Queues: slices.Clone(o.Queues)}
-	if err := o.missing(); err != nil {
+	err := list.Join(list.Nil("node", o.Nodes), list.Nil("pod", o.Pods), list.Nil("disruption budget", o.PodDisruptionBudgets),
+		list.Nil("priority class", o.PriorityClasses), list.Nil("pod group", o.PodGroups), list.Nil("composite pod group", o.CompositePodGroups),
+		list.Nil("namespace", o.Namespaces))
+	if err != nil {
 		return preemption.ClusterState{}, err
 	}
+	v1Objects := stable.Objects{
+		Nodes: o.Nodes, Pods: o.Pods, PodDisruptionBudgets: o.PodDisruptionBudgets, PriorityClasses: o.PriorityClasses,
+		Namespaces: o.Namespaces, Queues: o.Queues, Newer: newerFields,
+	}
+	if o.QueueOf != nil {
+		v1Objects.Hook = func(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error) {
+			pod.Queue = o.QueueOf(object)
+			return nil, nil
+		}
+	}
+	s, err := v1Objects.State(release)
 	classes := NewPriorityClasses(o.PriorityClasses)
 	var errs []error
-	known := make(map[string]bool, len(o.Nodes))
-	for _, n := range o.Nodes {
-		known[n.Name] = true
-		node, err := Node(n)
-		s.Nodes, errs = collect(s.Nodes, node, errs, err)
-	}
-	for _, p := range o.Pods {
-		if Finished(p) || p.Spec.NodeName != "" && !known[p.Spec.NodeName] {
-			continue
-		}
-		pod, err := podInQueue(release, p, classes, o.QueueOf)
-		s.Pods, errs = collect(s.Pods, pod, errs, err)
-	}
-	for _, b := range o.PodDisruptionBudgets {
-		s.DisruptionBudgets = append(s.DisruptionBudgets, DisruptionBudget(b))
-	}
 	for _, g := range o.PodGroups {
 		group, err := PodGroup(g, classes)
-		s.PodGroups, errs = collect(s.PodGroups, group, errs, err)
+		s.PodGroups, errs = list.Collect(s.PodGroups, group, errs, err)
 	}
 	for _, g := range o.CompositePodGroups {
 		group, err := CompositePodGroup(g, classes)
-		s.CompositePodGroups, errs = collect(s.CompositePodGroups, group, errs, err)
+		s.CompositePodGroups, errs = list.Collect(s.CompositePodGroups, group, errs, err)
 	}
-	for _, n := range o.Namespaces {
-		s.Namespaces = append(s.Namespaces, Namespace(n))
-	}
-	return s, errors.Join(errs...)
-}
-
-// missing returns an error that names the elements which are nil.
-func (o *Objects) missing() error {
-	return errors.Join(missing("node", o.Nodes), missing("pod", o.Pods), missing("disruption budget", o.PodDisruptionBudgets),
-		missing("priority class", o.PriorityClasses), missing("pod group", o.PodGroups), missing("composite pod group", o.CompositePodGroups),
-		missing("namespace", o.Namespaces))
-}
-
-func missing[T any](kind string, list []*T) error {
-	var errs []error
-	for i, x := range list {
-		if x == nil {
-			errs = append(errs, fmt.Errorf("kube: %s %d of the list is nil", kind, i))
-		}
-	}
-	return errors.Join(errs...)
-}
-
-// collect adds x to the list, or err to the errors if there is one.
-func collect[T any](list []T, x T, errs []error, err error) ([]T, []error) {
-	if err != nil {
-		return list, append(errs, err)
-	}
-	return append(list, x), errs
+	return s, list.Join(ownError(err), list.Join(errs...))
 }
 
 // DisruptionBudgetOf returns the Kubernetes budget that b was converted from,

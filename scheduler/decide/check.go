@@ -13,7 +13,7 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // narrowed are the statuses of the filter phase with one node to look at, or with

@@ -7,12 +7,16 @@ import (
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
 	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
+	informed "example.com/preemption/scheduler/internal/ledger"
 )
 
 type preemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error)
@@ -20,8 +24,9 @@ type preemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upst
 // evictions reports the work of a profile's executor to the ledger.
 type evictions struct {
 	executor *upstream.Executor
-	evict    preemptPod     // the executor's own
-	ledger   *ledger.Ledger // nil without Enforce
+	evict    preemptPod       // the executor's own
+	ledger   *informed.Shared // nil without Enforce
+	client   kubernetes.Interface
 
 	mu     sync.Mutex
 	latest map[types.UID]*round // by preemptor
@@ -35,8 +40,8 @@ type round struct {
 	victims     *extenderv1.Victims // identifies the executor's candidate once that is known
 }
 
-func (e *evictions) attach(l *ledger.Ledger) {
-	e.ledger, e.latest = l, map[types.UID]*round{}
+func (e *evictions) attach(l *informed.Shared, client kubernetes.Interface) {
+	e.ledger, e.client, e.latest = l, client, map[types.UID]*round{}
 	e.evict, e.executor.PreemptPod = e.executor.PreemptPod, e.preemptPod
 }
 
@@ -74,8 +79,37 @@ func (e *evictions) under(reservation *ledger.Reservation) preemptPod {
 		return e.evict
 	}
 	return func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error) {
-		return reservation.Evict(ctx, victim, func() (bool, error) { return e.evict(ctx, c, preemptor, victim, plugin) })
+		if start, err := reservation.Start(victim); !start {
+			return false, err
+		}
+		inMemory, err := e.evict(ctx, c, preemptor, victim, plugin)
+		outcome := ledger.Evicted
+		if err != nil {
+			reservation.Cancel() // the executor skips the rest
+			outcome = e.readBack(ctx, victim)
+		} else if inMemory {
+			outcome = ledger.Stayed
+		}
+		reservation.Finish(victim, outcome)
+		return inMemory, err
 	}
+}
+
+// readBack asks the API server what became of a pod, since a failed request may have been
+// carried out.
+func (e *evictions) readBack(ctx context.Context, pod *v1.Pod) ledger.Outcome {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ledger.Doubt)
+	defer cancel()
+	latest, err := e.client.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
+	switch {
+	case apierrors.IsNotFound(err):
+		return ledger.Evicted
+	case err != nil:
+		return ledger.Unknown
+	case latest.UID != pod.UID || latest.DeletionTimestamp != nil:
+		return ledger.Evicted
+	}
+	return ledger.Stayed
 }
 
 // reservationFor returns the reservation of a candidate. Victims that kube-scheduler chose in a

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"example.com/preemption"
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // A guard applies the policy to one attempt to preempt. Every eviction under a policy passes

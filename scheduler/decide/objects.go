@@ -20,7 +20,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // objects are the budgets, groups and namespaces, by informers.

@@ -99,7 +99,7 @@ func (r Rule) String() string {
 // have none, so that their evictions count for the profiles that do.
 func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
 	d.policy = policy
-	d.evictions.attach(ledger.For(ctx, d.handle.SharedInformerFactory(), d.handle.ClientSet()))
+	d.evictions.attach(ledger.For(ctx, d.handle.SharedInformerFactory()), d.handle.ClientSet())
 	if policy.Budgets != preemption.BudgetsAsUpstream {
 		if err := d.evictions.ledger.Enable(); err != nil {
 			return fmt.Errorf("tracking budgets: %w", err)

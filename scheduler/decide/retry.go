@@ -11,7 +11,7 @@ import (
 	helpers "k8s.io/component-helpers/resource"
 	"k8s.io/klog/v2"
 
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // retryPeriod is how often held-back pods are checked. It also limits how often a busy PDB

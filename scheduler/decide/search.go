@@ -17,7 +17,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // search is kube-scheduler's own search within the policy, for what the library cannot decide.

@@ -14,7 +14,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
-	"example.com/preemption/scheduler/internal/ledger"
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // state is the library's cluster, kept in step with the scheduler's snapshot.

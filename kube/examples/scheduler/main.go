@@ -1,5 +1,5 @@
-// Scheduler is a small Kubernetes scheduler that preempts. It schedules the pods whose
-// spec.schedulerName is its name. docs/writing-a-scheduler.md walks through it.
+// Scheduler is a small Kubernetes scheduler that preempts, with PDBs, gangs and queues. It schedules
+// the pods whose spec.schedulerName is its name. docs/writing-a-scheduler.md walks through it.
 //
 //	go run ./examples/scheduler -kubeconfig ~/.kube/config
 package main
@@ -18,23 +18,29 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"example.com/preemption"
-	"example.com/preemption/kube/client"
+	"example.com/preemption/kube/stable"
+	"example.com/preemption/kube/stable/client"
 )
 
 func main() {
 	kubeconfig := flag.String("kubeconfig", "", "the kubeconfig `file`; without it, the service account of the pod that it runs in")
 	name := flag.String("name", "example-scheduler", "the spec.schedulerName of the pods to schedule")
+	var queues []*preemption.Queue
+	flag.Func("queues", "the cpus that each queue is guaranteed, such as `a=8,b=8`", func(text string) (err error) {
+		queues, err = parseQueues(text)
+		return err
+	})
 	flag.Parse()
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := run(ctx, *kubeconfig, *name); err != nil && ctx.Err() == nil {
+	if err := run(ctx, *kubeconfig, *name, queues); err != nil && ctx.Err() == nil {
 		fmt.Fprintln(os.Stderr, "scheduler:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, kubeconfig, name string) error {
+func run(ctx context.Context, kubeconfig, name string, queues []*preemption.Queue) error {
 	if kubeconfig == "" && os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
 		return errors.New("outside a cluster, give -kubeconfig")
 	}
@@ -47,7 +53,7 @@ func run(ctx context.Context, kubeconfig, name string) error {
 	if err != nil {
 		return err
 	}
-	s, err := newScheduler(ctx, clientset, name, slog.Default())
+	s, err := newScheduler(ctx, clientset, name, queues, slog.Default())
 	if err != nil {
 		return err
 	}
@@ -56,7 +62,7 @@ func run(ctx context.Context, kubeconfig, name string) error {
 }
 
 // newScheduler returns once it knows the whole cluster.
-func newScheduler(ctx context.Context, clientset kubernetes.Interface, name string, log *slog.Logger) (*scheduler, error) {
+func newScheduler(ctx context.Context, clientset kubernetes.Interface, name string, queues []*preemption.Queue, log *slog.Logger) (*scheduler, error) {
 	version, err := clientset.Discovery().ServerVersion()
 	if err != nil {
 		return nil, err
@@ -68,6 +74,19 @@ func newScheduler(ctx context.Context, clientset kubernetes.Interface, name stri
 	tracker, err := client.Watch(ctx, clientset, release)
 	if err != nil {
 		return nil, err
+	}
+	tracker.KeepBudgets()
+	if err := tracker.UseCustomGroups(); err != nil {
+		return nil, err
+	}
+	tracker.SetPodHook(readGang)
+	for _, q := range queues {
+		if err := tracker.SetQueue(q); err != nil {
+			return nil, err
+		}
+	}
+	if len(queues) > 0 {
+		tracker.SetQueueOf(stable.QueueByLabel(queueLabel, unlabelled))
 	}
 	log.Info("scheduling", "name", name, "release", release)
 	return &scheduler{name: name, clientset: clientset, tracker: tracker, evaluator: newEvaluator(), log: log}, nil

@@ -10,14 +10,14 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
-	"example.com/preemption/kube/client"
+	"example.com/preemption/kube/stable"
+	"example.com/preemption/kube/stable/client"
 )
 
 type scheduler struct {
 	name      string
 	clientset kubernetes.Interface
-	tracker   *kube.Tracker
+	tracker   *stable.Tracker
 	evaluator *preemption.Evaluator
 	log       *slog.Logger
 }
@@ -29,20 +29,14 @@ const (
 	retry = 5 * time.Second
 )
 
-// run tries every pending pod after each change of the cluster, until the context ends.
+// run makes a pass after each change of the cluster, until the context ends.
 func (s *scheduler) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		for _, pod := range s.tracker.Pending(s.name) {
-			switch err := s.schedule(ctx, pod); {
-			case errors.Is(err, preemption.ErrStale):
-				s.log.Debug("the cluster changed; the next pass decides again", "pod", pod)
-			case err != nil:
-				s.log.Error("not scheduled", "pod", pod, "error", err)
-			}
+		s.report(s.finishGangs(ctx))
+		for _, pods := range byGang(s.tracker.Pending(s.name)) {
+			s.report(s.schedule(ctx, pods))
 		}
-		if err := s.tracker.Err(); err != nil {
-			s.log.Warn("objects are left out of the cluster", "error", err)
-		}
+		s.report(s.tracker.Err())
 		time.Sleep(pause)
 		select {
 		case <-s.tracker.Changed():
@@ -52,85 +46,119 @@ func (s *scheduler) run(ctx context.Context) {
 	}
 }
 
-// schedule is one scheduling cycle.
-func (s *scheduler) schedule(ctx context.Context, pod *preemption.Pod) error {
-	if fields := kube.Unjudged(kube.PodOf(pod)); len(fields) > 0 {
-		return fmt.Errorf("this scheduler has no filter for %v", fields)
+// report logs an error. After ErrStale the next pass decides again.
+func (s *scheduler) report(err error) {
+	if err != nil && !errors.Is(err, preemption.ErrStale) {
+		s.log.Error("scheduling", "error", err)
 	}
-	var result *preemption.Result
+}
+
+// A plan is a committed decision about a pod or a gang.
+type plan struct {
+	outcome     preemption.Outcome
+	assignments []preemption.Assignment
+	victims     []*preemption.Pod
+	released    []*preemption.Pod // they lose their nominations
+	why         string            // the pods cannot be scheduled
+}
+
+// schedule is one scheduling cycle, for a pod or for the pending members of a gang.
+func (s *scheduler) schedule(ctx context.Context, pods []*preemption.Pod) error {
+	for _, pod := range pods {
+		if fields := stable.Unjudged(stable.PodOf(pod)); len(fields) > 0 {
+			return fmt.Errorf("pod %s: this scheduler has no filter for %v", pod, fields)
+		}
+	}
+	var p plan
 	var err error
-	s.tracker.Do(func(c *preemption.Cluster) { result, err = s.evaluator.Preempt(ctx, c, pod) })
+	s.tracker.Do(func(c *preemption.Cluster) {
+		if pods[0].Group == "" {
+			p, err = s.decide(ctx, c, pods[0])
+		} else {
+			p, err = s.decideGang(ctx, c, pods)
+		}
+	})
 	if err != nil {
 		return err
 	}
-
-	switch result.Outcome {
+	switch p.outcome {
 	case preemption.OutcomeFits:
-		return s.bind(ctx, pod, result.Node.Name)
+		return s.bind(ctx, p)
 	case preemption.OutcomePreempt:
-		return s.preempt(ctx, result)
-	case preemption.OutcomeWaiting:
-		s.log.Debug("waiting for victims to terminate", "pod", pod, "victims", result.Waiting)
-	case preemption.OutcomeIneligible:
-		s.log.Debug("may not preempt", "pod", pod, "reason", result.Reason)
-	case preemption.OutcomeUnhelpful:
-		return s.giveUp(ctx, result)
+		return s.preempt(ctx, p)
+	case preemption.OutcomeIneligible, preemption.OutcomeUnhelpful:
+		return s.giveUp(ctx, pods, p)
 	}
-	return nil
+	return nil // the victims are still terminating
 }
 
-func (s *scheduler) bind(ctx context.Context, pod *preemption.Pod, node string) error {
-	if err := s.tracker.Assume(pod, node); err != nil {
-		return err
+func (s *scheduler) decide(ctx context.Context, c *preemption.Cluster, pod *preemption.Pod) (plan, error) {
+	r, err := s.evaluator.Preempt(ctx, c, pod)
+	if err != nil {
+		return plan{}, err
 	}
-	if err := client.Bind(ctx, s.clientset, pod, node); err != nil {
-		s.tracker.Forget(pod)
-		return err
+	p := plan{outcome: r.Outcome, assignments: []preemption.Assignment{{Pod: pod, Node: r.Node}}, victims: r.Delete, released: r.ClearNominations}
+	if r.Nomination == preemption.ClearNomination && pod.NominatedNode != "" {
+		p.released = append(p.released, pod)
 	}
-	s.log.Info("bound", "pod", pod, "node", node)
-	return nil
+	if r.Node == nil {
+		examination, err := s.evaluator.Examine(ctx, c, pod)
+		if err != nil {
+			return plan{}, err
+		}
+		p.why = examination.Message()
+	}
+	return p, c.Commit(r)
 }
 
-// commit tells the next decision about this one, before the API server does.
-func (s *scheduler) commit(result *preemption.Result) (err error) {
-	s.tracker.Do(func(c *preemption.Cluster) { err = c.Commit(result) })
-	return err
-}
-
-func (s *scheduler) preempt(ctx context.Context, result *preemption.Result) error {
-	if err := s.commit(result); err != nil {
-		return err
-	}
-	pod, node := result.Preemptor, result.Node.Name
-
-	// The nomination comes first: it holds the node for the pod, also across a restart.
-	if err := client.Nominate(ctx, s.clientset, pod, node); err != nil {
-		s.tracker.Forget(result.Delete...)
-		return err
-	}
-	for i, victim := range result.Delete {
-		if err := client.Evict(ctx, s.clientset, victim, pod); err != nil {
-			s.tracker.Forget(result.Delete[i:]...) // or the pod would wait for them for ever
+func (s *scheduler) bind(ctx context.Context, p plan) error {
+	for _, a := range p.assignments {
+		if err := s.tracker.Assume(a.Pod, a.Node.Name); err != nil {
 			return err
 		}
-		s.log.Info("evicted", "victim", victim, "for", pod, "node", node)
+		if err := client.Bind(ctx, s.clientset, a.Pod, a.Node.Name); err != nil {
+			s.tracker.Forget(a.Pod)
+			return err
+		}
+		s.log.Info("bound", "pod", a.Pod, "node", a.Node.Name)
 	}
+	return nil
+}
+
+func (s *scheduler) preempt(ctx context.Context, p plan) error {
+	// Nominations come first: they hold the nodes, also across a restart.
+	for _, a := range p.assignments {
+		if err := client.Nominate(ctx, s.clientset, a.Pod, a.Node.Name); err != nil {
+			s.tracker.Forget(p.victims...)
+			return err
+		}
+	}
+	return errors.Join(s.evict(ctx, p.victims, p.assignments[0].Pod), s.release(ctx, p.released))
+}
+
+func (s *scheduler) evict(ctx context.Context, victims []*preemption.Pod, preemptor *preemption.Pod) error {
+	for i, victim := range victims {
+		if err := client.Evict(ctx, s.clientset, victim, preemptor); err != nil {
+			s.tracker.Forget(victims[i:]...) // or the preemptor would wait for them for ever
+			return err
+		}
+		s.log.Info("evicted", "victim", victim)
+	}
+	return nil
+}
+
+func (s *scheduler) release(ctx context.Context, pods []*preemption.Pod) error {
 	var errs []error
-	for _, outbid := range result.ClearNominations {
-		errs = append(errs, client.Nominate(ctx, s.clientset, outbid, ""))
+	for _, pod := range pods {
+		errs = append(errs, client.Nominate(ctx, s.clientset, pod, ""))
 	}
 	return errors.Join(errs...)
 }
 
-// giveUp releases the node that a pod is nominated to when preemption no longer helps it.
-func (s *scheduler) giveUp(ctx context.Context, result *preemption.Result) error {
-	pod := result.Preemptor
-	s.log.Debug("preemption does not help", "pod", pod)
-	if err := s.commit(result); err != nil {
-		return err
+func (s *scheduler) giveUp(ctx context.Context, pods []*preemption.Pod, p plan) error {
+	var errs []error
+	for _, pod := range pods {
+		errs = append(errs, client.MarkUnschedulable(ctx, s.clientset, pod, p.why))
 	}
-	if result.Nomination == preemption.ClearNomination && pod.NominatedNode != "" {
-		return client.Nominate(ctx, s.clientset, pod, "")
-	}
-	return nil
+	return errors.Join(append(errs, s.release(ctx, p.released))...)
 }

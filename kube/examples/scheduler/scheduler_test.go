@@ -14,9 +14,10 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"example.com/preemption"
 	"example.com/preemption/internal/testkit/controlplane"
-	"example.com/preemption/kube"
-	"example.com/preemption/kube/client"
+	"example.com/preemption/kube/stable"
+	"example.com/preemption/kube/stable/client"
 )
 
 // Three nodes are full and one is reserved. The victims are alike but for their owners.
@@ -69,7 +70,7 @@ func TestPreemptsAndBinds(t *testing.T) {
 	})
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(config), "test", slog.New(slog.DiscardHandler))
+	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(config), "test", nil, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +80,7 @@ func TestPreemptsAndBinds(t *testing.T) {
 	if p := get("urgent"); p.Status.NominatedNodeName != "b" || p.Spec.NodeName != "" {
 		t.Errorf("while its victim terminates the pod is nominated to %q and bound to %q", p.Status.NominatedNodeName, p.Spec.NodeName)
 	}
-	victim, err := kube.Pod(get("owned"), nil)
+	victim, err := stable.Pod(preemption.ReleaseNewest, get("owned"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

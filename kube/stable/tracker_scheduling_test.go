@@ -1,4 +1,4 @@
-package kube_test
+package stable_test
 
 import (
 	"errors"
@@ -10,12 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
+	"example.com/preemption/kube/stable"
 )
 
-func trackerOf(t *testing.T, objects ...metav1.Object) *kube.Tracker {
+func trackerOf(t *testing.T, objects ...metav1.Object) *stable.Tracker {
 	t.Helper()
-	tracker, err := kube.NewTracker(preemption.ReleaseNewest)
+	tracker, err := stable.NewTracker(preemption.ReleaseNewest)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package kube_test
+package stable_test
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"example.com/preemption/kube"
+	"example.com/preemption/kube/stable"
 )
 
 // replicas returns so many ready pods of a controller.
@@ -20,7 +20,7 @@ func replicas(controller string, n int) []*v1.Pod {
 	for range n {
 		p := podOn("n1", controller, 0)
 		p.Labels = map[string]string{"app": "web"}
-		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: controller, UID: types.UID(controller), Controller: pointer(true)}}
+		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: controller, UID: types.UID(controller), Controller: new(true)}}
 		p.Status.Conditions = []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}
 		pods = append(pods, p)
 	}
@@ -90,7 +90,7 @@ func TestAvailability(t *testing.T) {
 			err: `PodDisruptionBudget default/web: spec.minAvailable: Invalid value: "-1": is out of range`},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			a, err := kube.Availability(tc.budget, tc.pods, scale)
+			a, err := stable.Availability(tc.budget, tc.pods, scale)
 			if tc.err != "" {
 				if err == nil || !strings.HasPrefix(err.Error(), tc.err) {
 					t.Errorf("error %v\nwant  %s", err, tc.err)
@@ -117,12 +117,12 @@ func TestAvailabilityCountsCoveredPods(t *testing.T) {
 	pods = append(pods, replicas("web-2", 3)...)
 	pods[1].Namespace = "other"
 	pods[2].Labels = nil
-	a, err := kube.Availability(b, pods, nil)
+	a, err := stable.Availability(b, pods, nil)
 	if err != nil || a.Expected != 2 || a.Healthy != 1 {
 		t.Errorf("Availability = %+v, %v, want 2 expected and 1 healthy", a, err)
 	}
 	b.Spec.Selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "a", Operator: "Like"}}
-	if _, err := kube.Availability(b, pods, nil); err == nil || !strings.Contains(err.Error(), "spec.selector") {
+	if _, err := stable.Availability(b, pods, nil); err == nil || !strings.Contains(err.Error(), "spec.selector") {
 		t.Errorf("error %v names no field of an invalid selector", err)
 	}
 }

@@ -1,4 +1,4 @@
-package kube_test
+package stable_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"example.com/preemption/kube"
+	"example.com/preemption/kube/stable"
 )
 
 // Converted selectors match what apimachinery says they do, and those that it
@@ -36,7 +36,7 @@ func TestSelectorAgreesWithAPIMachinery(t *testing.T) {
 
 	for i, s := range selectors {
 		theirs, err := metav1.LabelSelectorAsSelector(s)
-		ours := kube.Selector(s)
+		ours := stable.Selector(s)
 		if (ours.Validate() == nil) != (err == nil) {
 			t.Errorf("selector %d: Validate = %v, apimachinery says %v", i, ours.Validate(), err)
 		}

@@ -1,4 +1,4 @@
-package kube
+package stable
 
 import (
 	"fmt"
@@ -134,10 +134,6 @@ func amountOf(x *intstr.IntOrString) (*preemption.Amount, error) {
 }
 
 func ready(p *v1.Pod) bool {
-	for _, c := range p.Status.Conditions {
-		if c.Type == v1.PodReady {
-			return c.Status == v1.ConditionTrue
-		}
-	}
-	return false
+	c := condition(p, v1.PodReady)
+	return c != nil && c.Status == v1.ConditionTrue
 }

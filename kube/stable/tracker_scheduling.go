@@ -1,4 +1,4 @@
-package kube
+package stable
 
 import (
 	"cmp"
@@ -85,16 +85,32 @@ func (t *Tracker) Forget(pods ...*preemption.Pod) {
 	for _, p := range pods {
 		if o, ok := t.objects[podKey(p)].(*v1.Pod); ok && string(o.UID) == p.UID {
 			delete(t.assumed, podKey(p))
-			t.sync(podKey(p))
-			t.refund(p)
+			t.forgetEviction(p)
 		}
 	}
+}
+
+func (t *Tracker) forgetEviction(p *preemption.Pod) {
+	k := podKey(p)
+	if t.budgets == nil {
+		t.sync(k)
+		t.refund(p)
+		return
+	}
+	// Any sync keeps what Commit said, so that is taken back first.
+	if known := t.cluster.Pod(p.Namespace, p.Name); known != nil {
+		restored := *known
+		restored.Termination = preemption.NotTerminating
+		_ = t.cluster.UpdatePod(&restored) // the cluster took the pod before
+	}
+	t.sync(k)
+	t.budgets.ledger.Recount(t.objects[k].(*v1.Pod))
 }
 
 // refund charges the PDBs over a pod again, for all that Commit has evicted but that pod.
 func (t *Tracker) refund(p *preemption.Pod) {
 	for _, b := range t.cluster.DisruptionBudgets() {
-		k := key{reflect.TypeFor[*policyv1.PodDisruptionBudget](), b.Namespace, b.Name}
+		k := budgetKey(b.Namespace, b.Name)
 		o, known := t.objects[k].(*policyv1.PodDisruptionBudget)
 		if !known || b.Namespace != p.Namespace || !slices.Contains(b.Disrupted, p.Name) {
 			continue

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // A Budget is a PDB at one moment. It is never modified.
@@ -21,6 +22,7 @@ type Budget struct {
 
 	source   *policyv1.PodDisruptionBudget
 	selector labels.Selector
+	charged  sets.Set[types.UID] // the pods whose eviction costs a disruption
 }
 
 // The rules of kube-scheduler 1.37 ignore an empty selector and a pod without labels, both of
@@ -41,7 +43,11 @@ func newBudget(pdb *policyv1.PodDisruptionBudget) *Budget {
 	if selector.Empty() {
 		corrected.Spec.Selector = everything
 	}
-	return &Budget{PDB: &corrected, source: pdb, selector: selector}
+	return &Budget{PDB: &corrected, source: pdb, selector: selector, charged: sets.New[types.UID]()}
+}
+
+func (b *Budget) selects(pod *v1.Pod) bool {
+	return pod.Namespace == b.PDB.Namespace && b.selector.Matches(labels.Set(pod.Labels))
 }
 
 // Name returns the namespace and name of the PDB.
@@ -51,7 +57,22 @@ func (b *Budget) Name() types.NamespacedName {
 
 func (b *Budget) equal(o *Budget) bool {
 	return b.source == o.source && b.PDB.Status.DisruptionsAllowed == o.PDB.Status.DisruptionsAllowed &&
-		maps.Equal(b.PDB.Status.DisruptedPods, o.PDB.Status.DisruptedPods)
+		maps.Equal(b.PDB.Status.DisruptedPods, o.PDB.Status.DisruptedPods) && b.charged.Equal(o.charged)
+}
+
+// AllowsMore reports whether b, a later state of the old budget, may allow evictions that the old
+// one did not. A nil budget has been deleted.
+func (b *Budget) AllowsMore(old *Budget) bool {
+	if b == old {
+		return false
+	}
+	return b == nil || b.PDB.Status.DisruptionsAllowed > old.PDB.Status.DisruptionsAllowed || !b.charged.IsSuperset(old.charged)
+}
+
+// Granted reports whether the Eviction API has already charged the budget for the pod.
+func (b *Budget) Granted(pod *v1.Pod) bool {
+	_, granted := b.source.Status.DisruptedPods[pod.Name]
+	return granted
 }
 
 // Budgets are all PDBs at one moment. They are never modified.
@@ -76,10 +97,11 @@ func (all *Budgets) Get(name types.NamespacedName) *Budget { return all.byName[n
 // All returns the budgets in no particular order.
 func (all *Budgets) All() iter.Seq2[types.NamespacedName, *Budget] { return maps.All(all.byName) }
 
-func (all *Budgets) matching(pod *v1.Pod) iter.Seq[*Budget] {
+// Matching returns the budgets that select the pod, by name.
+func (all *Budgets) Matching(pod *v1.Pod) iter.Seq[*Budget] {
 	return func(yield func(*Budget) bool) {
 		for _, b := range all.byNamespace[pod.Namespace] {
-			if b.selector.Matches(labels.Set(pod.Labels)) && !yield(b) {
+			if b.selects(pod) && !yield(b) {
 				return
 			}
 		}
@@ -116,7 +138,7 @@ func (all *Budgets) Violations(pods []*v1.Pod) int {
 func (t Tally) add(pods []*v1.Pod, n int32) (violations int, exceeded []*Budget) {
 	for _, pod := range pods {
 		violates := false
-		for b := range t.budgets.matching(pod) {
+		for b := range t.budgets.Matching(pod) {
 			if _, free := b.PDB.Status.DisruptedPods[pod.Name]; free || pod.DeletionTimestamp != nil {
 				continue
 			}

@@ -1,4 +1,4 @@
-package kube
+package stable
 
 import (
 	"math"
@@ -15,16 +15,16 @@ import (
 // requests returns what the pod needs on its node, as kube-scheduler counts it.
 // A pod on a node counts what its resize in progress may still take; one that
 // is not counts its spec.
-func requests(p *v1.Pod, release preemption.Release) (preemption.Resources, field.ErrorList) {
-	if wrong := checkRequests(p); len(wrong) > 0 {
+func (r requester) requests() (preemption.Resources, field.ErrorList) {
+	if wrong := checkRequests(r.pod, r.newer); len(wrong) > 0 {
 		return nil, wrong
 	}
-	return amounts(sumRequests(p, release), func() *field.Path { return field.NewPath("spec") })
+	return amounts(r.sum(), func() *field.Path { return field.NewPath("spec") })
 }
 
 // checkRequests looks at every amount that goes into the sum, so that an error
 // names the field, and a negative amount does not hide behind a positive one.
-func checkRequests(p *v1.Pod) field.ErrorList {
+func checkRequests(p *v1.Pod, newer NewerFields) field.ErrorList {
 	var wrong field.ErrorList
 	check := func(list v1.ResourceList, path func() *field.Path) {
 		wrong = append(wrong, checkAmounts(list, path)...)
@@ -43,8 +43,8 @@ func checkRequests(p *v1.Pod) field.ErrorList {
 	containers("initContainers", p.Spec.InitContainers)
 	containers("containers", p.Spec.Containers)
 
-	check(p.Status.AllocatedResources, func() *field.Path { return field.NewPath("status", "allocatedResources") })
-	if r := p.Status.Resources; r != nil {
+	check(newer.AllocatedResources, func() *field.Path { return field.NewPath("status", "allocatedResources") })
+	if r := newer.Resources; r != nil {
 		check(r.Requests, func() *field.Path { return field.NewPath("status", "resources", "requests") })
 	}
 	statuses := func(name string, list []v1.ContainerStatus) {

@@ -1,4 +1,4 @@
-package kube
+package stable
 
 import (
 	v1 "k8s.io/api/core/v1"

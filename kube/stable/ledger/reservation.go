@@ -1,12 +1,11 @@
 package ledger
 
 import (
-	"context"
 	"errors"
+	"slices"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -56,33 +55,54 @@ func (l *Ledger) Reserve(victims []*v1.Pod, respect bool) (*Reservation, []*Budg
 	return r, nil
 }
 
-// Evict runs the eviction of a victim, which reports whether it only stopped a binding and
-// deleted nothing. A failure cancels the reservation, as the executor then skips the rest.
-func (r *Reservation) Evict(ctx context.Context, victim *v1.Pod, evict func() (inMemory bool, err error)) (bool, error) {
+// Live returns what PDBs that were just read from the API server would allow if these victims of
+// the reservation were not reserved. The victims take the place of the source's versions.
+func (r *Reservation) Live(pdbs []*policyv1.PodDisruptionBudget, victims []*v1.Pod) *Budgets {
+	r.ledger.mu.Lock()
+	defer r.ledger.mu.Unlock()
+	own := make(map[types.UID]*v1.Pod, len(victims))
+	for _, pod := range victims {
+		if p := r.victims[pod.UID]; p == reserved || p == started {
+			own[pod.UID] = pod
+		}
+	}
+	var list []*Budget
+	for _, pdb := range pdbs {
+		if slices.ContainsFunc(victims, newBudget(pdb).selects) {
+			list = append(list, r.ledger.count(pdb, own))
+		}
+	}
+	return newBudgets(list)
+}
+
+// An Outcome is what became of a victim whose eviction was started.
+type Outcome int
+
+// The outcomes.
+const (
+	Evicted Outcome = iota // it is terminating or gone
+	Stayed                 // it no longer counts
+	Unknown                // it counts for the time of [Doubt]
+)
+
+// Finish ends an eviction that [Reservation.Start] has allowed.
+func (r *Reservation) Finish(victim *v1.Pod, outcome Outcome) {
 	l := r.ledger
-	if start, err := r.start(victim); !start {
-		return false, err
-	}
-	inMemory, err := evict()
-	gone, known := !inMemory, true
-	if err != nil {
-		r.Cancel()
-		gone, known = l.readBack(ctx, victim)
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if e := l.evictions[victim.UID]; e != nil && !known {
-		e.until = l.now().Add(doubt)
+	if e := l.evictions[victim.UID]; e != nil && outcome == Unknown {
+		e.until = l.now().Add(Doubt)
 	}
-	if gone {
+	if outcome == Evicted {
 		r.victims[victim.UID] = evicted
 	} else {
 		r.release(victim.UID)
 	}
-	return inMemory, err
 }
 
-func (r *Reservation) start(victim *v1.Pod) (bool, error) {
+// Start reports whether the victim is still to be evicted. If so, [Reservation.Finish] has to
+// follow. After [Reservation.Cancel] it is an error.
+func (r *Reservation) Start(victim *v1.Pod) (bool, error) {
 	r.ledger.mu.Lock()
 	defer r.ledger.mu.Unlock()
 	switch {
@@ -90,24 +110,12 @@ func (r *Reservation) start(victim *v1.Pod) (bool, error) {
 		return false, errCanceled
 	case r.victims[victim.UID] != reserved:
 		return false, nil
-	case !r.ledger.exists(victim): // the executor deletes by name, which may be another pod's by now
+	case !r.ledger.exists(victim): // a deletion goes by name, which may be another pod's by now
 		r.victims[victim.UID] = evicted
 		return false, nil
 	}
 	r.victims[victim.UID] = started
 	return true, nil
-}
-
-// readBack asks the API server what became of a pod, since a failed request may have been
-// carried out.
-func (l *Ledger) readBack(ctx context.Context, pod *v1.Pod) (gone, known bool) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), doubt)
-	defer cancel()
-	latest, err := l.client.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
-	if err != nil {
-		return apierrors.IsNotFound(err), apierrors.IsNotFound(err)
-	}
-	return latest.UID != pod.UID || latest.DeletionTimestamp != nil, true
 }
 
 // Cancel releases the victims whose eviction has not started.

@@ -1,4 +1,4 @@
-package kube
+package stable
 
 import (
 	"fmt"
@@ -48,6 +48,13 @@ func (c *PriorityClasses) get(name string) *schedulingv1.PriorityClass {
 		}
 	}
 	return systemClasses[name]
+}
+
+// Priority resolves the priority of an object whose spec names a class or a priority as a pod's
+// does, such as a pod group. The kind is for the [ObjectError].
+func (c *PriorityClasses) Priority(kind string, o metav1.Object, class string, priority *int32, policy *v1.PreemptionPolicy) (int32, error) {
+	n, _, wrong := c.resolve(claim{path: field.NewPath("spec"), class: class, priority: priority, policy: policy, admitted: admitted(o)})
+	return n, objectError(kind, o, wrong)
 }
 
 // A claim is what an object says about its priority.

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"example.com/preemption"
+)
+
+const (
+	gangLabel     = "example.com/gang"
+	gangSizeLabel = "example.com/gang-size"
+	queueLabel    = "example.com/queue"
+
+	// unlabelled is the queue of pods without the label. No label can have this value.
+	unlabelled = "(unlabelled)"
+)
+
+// readGang is the tracker's hook. A running gang is evicted whole or not at all.
+func readGang(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error) {
+	name := object.Labels[gangLabel]
+	if name == "" {
+		return nil, nil
+	}
+	if _, err := gangSize(object); err != nil {
+		return nil, err
+	}
+	return &preemption.PodGroup{Name: name, Priority: pod.Priority, DisruptionMode: preemption.DisruptAll}, nil
+}
+
+func gangSize(pod *v1.Pod) (int, error) {
+	size, err := strconv.Atoi(pod.Labels[gangSizeLabel])
+	if err != nil || size < 1 {
+		return 0, fmt.Errorf("label %s is %q: want the number of pods in the gang", gangSizeLabel, pod.Labels[gangSizeLabel])
+	}
+	return size, nil
+}
+
+// parseQueues reads guarantees such as "a=8,b=8". Pods without a queue, system pods among them,
+// stand outside the quotas: no queue reclaims from them.
+func parseQueues(text string) ([]*preemption.Queue, error) {
+	queues := []*preemption.Queue{{Name: unlabelled, ByPriority: true}}
+	for item := range strings.SplitSeq(text, ",") {
+		name, amount, _ := strings.Cut(item, "=")
+		cpus, err := resource.ParseQuantity(amount)
+		if err != nil || name == "" || cpus.Sign() < 0 {
+			return nil, fmt.Errorf("%q is not a queue and its cpus, such as a=8", item)
+		}
+		queues = append(queues, &preemption.Queue{Name: name, Guarantee: preemption.Resources{preemption.CPU: cpus.MilliValue()}})
+	}
+	return queues, nil
+}

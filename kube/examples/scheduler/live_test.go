@@ -1,0 +1,157 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"example.com/preemption/internal/testkit/controlplane"
+	"example.com/preemption/kube/internal/fixture"
+)
+
+// A world is a control plane with nodes that take one pod each.
+type world struct {
+	t   *testing.T
+	api kubernetes.Interface
+}
+
+func (w world) check(_ any, err error) {
+	w.t.Helper()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func newWorld(t *testing.T, nodes int) world {
+	plane := controlplane.Start(t)
+	plane.StartControllers(t, "disruption")
+	config, err := clientcmd.BuildConfigFromFlags("", plane.Kubeconfig)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.QPS = -1
+	w := world{t, kubernetes.NewForConfigOrDie(config)}
+	w.check(w.api.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 9}, metav1.CreateOptions{}))
+	for i := range nodes {
+		w.check(w.api.CoreV1().Nodes().Create(t.Context(), fixture.NodeWith(fmt.Sprint("n", i), "cpu", "4", "pods", "9"), metav1.CreateOptions{}))
+	}
+	return w
+}
+
+// add creates n pods: pending ones of high priority, or else ready ones on the first nodes.
+func (w world) add(app string, n int, pending, gang bool) {
+	for i := range n {
+		p := fixture.PodOn(fmt.Sprint("n", i), fmt.Sprint(app, "-", i), 0, "cpu", "4")
+		p.UID, p.Labels = "", map[string]string{"app": app}
+		p.Spec.Priority, p.Spec.SchedulerName, p.Spec.Containers[0].Image = nil, "test", "none"
+		if gang {
+			p.Labels[gangLabel], p.Labels[gangSizeLabel] = app, fmt.Sprint(n)
+		}
+		if pending {
+			p.Spec.NodeName, p.Spec.PriorityClassName = "", "high"
+		}
+		w.check(w.api.CoreV1().Pods("default").Create(w.t.Context(), p, metav1.CreateOptions{}))
+		if !pending {
+			w.patch(p.Name, `{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}`)
+		}
+	}
+}
+
+func (w world) patch(pod, patch string) {
+	w.check(w.api.CoreV1().Pods("default").Patch(w.t.Context(), pod, types.StrategicMergePatchType, []byte(patch), metav1.PatchOptions{}, "status"))
+}
+
+// start runs a scheduler until the function that it returns is called.
+func (w world) start() (stop func()) {
+	ctx, cancel := context.WithCancel(w.t.Context())
+	s, err := newScheduler(ctx, w.api, "test", nil, slog.New(slog.DiscardHandler))
+	w.check(s, err)
+	done := make(chan struct{})
+	go func() {
+		s.run(ctx)
+		close(done)
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
+}
+
+// await waits until so many pods of each app are bound and so many unschedulable. It is the kubelet
+// that ends terminating pods.
+func (w world) await(bound, unschedulable map[string]int) {
+	w.t.Helper()
+	want := fmt.Sprint(bound, unschedulable)
+	controlplane.Await(w.t, time.Minute, "bound and unschedulable pods to be "+want, func() bool {
+		pods, err := w.api.CoreV1().Pods("default").List(w.t.Context(), metav1.ListOptions{})
+		w.check(pods, err)
+		bound, unschedulable := map[string]int{}, map[string]int{}
+		for _, p := range pods.Items {
+			switch {
+			case p.DeletionTimestamp != nil:
+				w.check(nil, w.api.CoreV1().Pods("default").Delete(w.t.Context(), p.Name, *metav1.NewDeleteOptions(0)))
+			case p.Spec.NodeName != "":
+				bound[p.Labels["app"]]++
+			case slices.ContainsFunc(p.Status.Conditions, func(c v1.PodCondition) bool { return c.Reason == v1.PodReasonUnschedulable }):
+				unschedulable[p.Labels["app"]]++
+			}
+		}
+		return fmt.Sprint(bound, unschedulable) == want
+	})
+}
+
+func TestBurstKeepsThePDB(t *testing.T) {
+	w := newWorld(t, 16)
+	w.add("web", 16, false, false)
+	pdbs := w.api.PolicyV1().PodDisruptionBudgets("default")
+	w.check(pdbs.Create(t.Context(), &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Spec: policyv1.PodDisruptionBudgetSpec{
+		Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}, MinAvailable: new(intstr.FromInt32(11)),
+	}}, metav1.CreateOptions{}))
+	controlplane.Await(t, 2*time.Minute, "the PDB's status", func() bool {
+		pdb, err := pdbs.Get(t.Context(), "web", metav1.GetOptions{})
+		return err == nil && pdb.Status.DisruptionsAllowed == 5
+	})
+	w.add("api", 16, true, false)
+	stop := w.start()
+	w.await(map[string]int{"web": 11, "api": 5}, map[string]int{"api": 11})
+	stop()
+
+	defer w.start()()
+	w.add("late", 1, true, false)
+	w.await(map[string]int{"web": 11, "api": 5}, map[string]int{"api": 11, "late": 1})
+	// Each new pod makes another pass, which has nothing new to say about the late one.
+	w.add("later", 2, true, false)
+	w.await(map[string]int{"web": 11, "api": 5}, map[string]int{"api": 11, "late": 1, "later": 2})
+	events, err := w.api.CoreV1().Events("default").List(t.Context(), metav1.ListOptions{FieldSelector: "involvedObject.name=late-0,reason=FailedScheduling"})
+	w.check(events, err)
+	if len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "disruption budget default/web") {
+		t.Errorf("events %v, want one that names the PDB", events.Items)
+	}
+}
+
+func TestGangs(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("broken", 3, false, true)
+	w.patch("broken-1", `{"status": {"conditions": [{"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler"}]}}`)
+	defer w.start()()
+	w.await(nil, nil)
+
+	w.add("old", 3, false, true)
+	w.add("large", 4, true, true)
+	w.await(map[string]int{"old": 3}, map[string]int{"large": 4})
+	w.add("train", 2, true, true)
+	w.await(map[string]int{"train": 2}, map[string]int{"large": 4})
+}

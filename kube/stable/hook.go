@@ -1,0 +1,96 @@
+package stable
+
+import (
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"example.com/preemption"
+)
+
+// A PodHook completes a converted pod from its object: it may set Queue, Group and Cost. An error
+// says that something is wrong with the pod.
+//
+// Where pods alone define a group, by labels for instance, the hook returns that group. It gets the
+// pod's namespace, becomes the pod's Group, and exists for as long as it has pods, which should all
+// return the same. For a group that has an object of its own, set Group, return nil, and see
+// [Follow].
+type PodHook func(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error)
+
+// convert converts a pod and applies the hook, which may be nil.
+func (h PodHook) convert(c Converter, object *v1.Pod) (*preemption.Pod, *preemption.PodGroup, error) {
+	pod, err := c.Pod(object)
+	if err != nil || h == nil {
+		return pod, nil, err
+	}
+	group, err := h(object, pod)
+	if err != nil {
+		return nil, nil, &ObjectError{"Pod", object.Namespace, object.Name, err}
+	}
+	if group == nil {
+		return pod, nil, nil
+	}
+	own := *group
+	own.Namespace, pod.Group = pod.Namespace, group.Name
+	return pod, &own, nil
+}
+
+func groupName(g *preemption.PodGroup) types.NamespacedName {
+	return types.NamespacedName{Namespace: g.Namespace, Name: g.Name}
+}
+
+// SetPodHook applies the hook to the pods known and those to come. It must not call the tracker. If
+// it names groups, call [Tracker.UseCustomGroups] too.
+func (t *Tracker) SetPodHook(hook PodHook) { t.changePods(func() { t.hook = hook }) }
+
+// SetNewerFields sets [Converter.Newer] for the pods known and those to come.
+func (t *Tracker) SetNewerFields(newer func(*v1.Pod) NewerFields) {
+	t.changePods(func() { t.converter.Newer = newer })
+}
+
+// UseCustomGroups sets [preemption.ClusterState.CustomGroups], so that groups count in any release.
+// It builds the cluster again, so call it before the first decision.
+func (t *Tracker) UseCustomGroups() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	state := t.cluster.State()
+	state.CustomGroups = true
+	cluster, err := preemption.NewCluster(state)
+	if err != nil {
+		return err
+	}
+	t.cluster = cluster
+	return nil
+}
+
+// podGroups are the groups that a hook has defined.
+type podGroups struct {
+	of      map[key]types.NamespacedName // by pod
+	members map[types.NamespacedName]int
+}
+
+func newPodGroups() podGroups {
+	return podGroups{map[key]types.NamespacedName{}, map[types.NamespacedName]int{}}
+}
+
+// set makes a pod a member of the group, or of none. A group goes with its last member.
+func (g podGroups) set(c *preemption.Cluster, pod key, group *preemption.PodGroup) error {
+	old, had := g.of[pod]
+	if group == nil {
+		delete(g.of, pod)
+	} else {
+		if err := c.SetPodGroup(group); err != nil {
+			return err
+		}
+		g.of[pod] = groupName(group)
+		g.members[groupName(group)]++
+	}
+	if !had {
+		return nil
+	}
+	g.members[old]--
+	if g.members[old] > 0 {
+		return nil
+	}
+	delete(g.members, old)
+	return c.RemovePodGroup(old.Namespace, old.Name)
+}

@@ -1,0 +1,74 @@
+package stable
+
+import (
+	"errors"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"example.com/preemption"
+	"example.com/preemption/kube/internal/list"
+)
+
+// Objects are the objects of a cluster that a decision depends on. Their order
+// is kept, and matters: the first of equal nodes is chosen, and budgets are
+// charged in the order given. Informers list in no fixed order; sort what they
+// list by namespace and name, as the API server does, for decisions that repeat.
+type Objects struct {
+	Nodes                []*v1.Node
+	Pods                 []*v1.Pod
+	PodDisruptionBudgets []*policyv1.PodDisruptionBudget
+	PriorityClasses      []*schedulingv1.PriorityClass
+	// Namespaces are needed where a pod affinity term has a namespace selector.
+	Namespaces []*v1.Namespace
+	// Queues are the tenants, which Kubernetes has no objects for.
+	Queues []*preemption.Queue
+	// Hook, if not nil, completes each pod. Set CustomGroups in the state if it names groups.
+	Hook PodHook
+	// Newer is that of [Converter].
+	Newer func(*v1.Pod) NewerFields
+}
+
+// State converts all objects. The error joins all that is wrong, an
+// [ObjectError] each.
+//
+// Left out, as they are by kube-scheduler, are finished pods and pods on nodes
+// that are not there (any more).
+func (o *Objects) State(release preemption.Release) (preemption.ClusterState, error) {
+	s := preemption.ClusterState{Release: release, Queues: slices.Clone(o.Queues)}
+	err := list.Join(list.Nil("node", o.Nodes), list.Nil("pod", o.Pods), list.Nil("disruption budget", o.PodDisruptionBudgets),
+		list.Nil("priority class", o.PriorityClasses), list.Nil("namespace", o.Namespaces))
+	if err != nil {
+		return preemption.ClusterState{}, err
+	}
+	converter := Converter{Release: release, Classes: NewPriorityClasses(o.PriorityClasses), Newer: o.Newer}
+	defined := make(map[types.NamespacedName]bool)
+	var errs []error
+	known := make(map[string]bool, len(o.Nodes))
+	for _, n := range o.Nodes {
+		known[n.Name] = true
+		node, err := Node(n)
+		s.Nodes, errs = list.Collect(s.Nodes, node, errs, err)
+	}
+	for _, p := range o.Pods {
+		if Finished(p) || p.Spec.NodeName != "" && !known[p.Spec.NodeName] {
+			continue
+		}
+		pod, group, err := o.Hook.convert(converter, p)
+		s.Pods, errs = list.Collect(s.Pods, pod, errs, err)
+		if group != nil && !defined[groupName(group)] {
+			defined[groupName(group)] = true
+			s.PodGroups = append(s.PodGroups, group)
+		}
+	}
+	for _, b := range o.PodDisruptionBudgets {
+		s.DisruptionBudgets = append(s.DisruptionBudgets, DisruptionBudget(b))
+	}
+	for _, n := range o.Namespaces {
+		s.Namespaces = append(s.Namespaces, Namespace(n))
+	}
+	return s, errors.Join(errs...)
+}

@@ -1,0 +1,147 @@
+package stable_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube/stable"
+)
+
+// A burst has full nodes with one ready pod each, under a PDB, and a preemptor for each node. Its
+// informers lag: changes wait in queues, one for pods and one for the PDB.
+type burst struct {
+	t       *testing.T
+	tracker *stable.Tracker
+	desired int32
+	pods    []*v1.Pod // as the API server has them
+	pdb     *policyv1.PodDisruptionBudget
+	queues  [2][]metav1.Object
+	evicted int
+}
+
+func newBurst(t *testing.T, nodes, allowed int) *burst {
+	b := &burst{t: t, desired: int32(nodes - allowed)}
+	for i := range nodes {
+		p := podOn(fmt.Sprint("n", i), fmt.Sprint("web-", i), 0, "cpu", "4")
+		p.Status.Conditions = []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}
+		b.pods = append(b.pods, p)
+	}
+	b.syncStatus(nodes)
+	b.restart()
+	return b
+}
+
+// syncStatus is the disruption controller. The PDB's selector is empty and the pods have no labels,
+// both of which kube-scheduler 1.34 overlooks.
+func (b *burst) syncStatus(healthy int) {
+	b.pdb = &policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web"},
+		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+		Status: policyv1.PodDisruptionBudgetStatus{ExpectedPods: int32(len(b.pods)), DesiredHealthy: b.desired,
+			CurrentHealthy: int32(healthy), DisruptionsAllowed: max(0, int32(healthy)-b.desired)},
+	}
+	b.queues[1] = append(b.queues[1], b.pdb)
+}
+
+func (b *burst) restart() {
+	var err error
+	if b.tracker, err = stable.NewTracker(preemption.Release134); err != nil {
+		b.t.Fatal(err)
+	}
+	b.tracker.OnAdd(b.pdb, true)
+	b.tracker.KeepBudgets()
+	for _, p := range b.pods {
+		b.tracker.OnAdd(p, true)
+		b.tracker.OnAdd(nodeWith(p.Spec.NodeName, "cpu", "4", "pods", "9"), true)
+	}
+	b.queues = [2][]metav1.Object{}
+}
+
+func (b *burst) change(i int, change func(*v1.Pod)) {
+	b.pods[i] = b.pods[i].DeepCopy()
+	change(b.pods[i])
+	b.queues[0] = append(b.queues[0], b.pods[i])
+}
+
+func (b *burst) deliver(queue int) {
+	if q := b.queues[queue]; len(q) > 0 {
+		b.tracker.OnUpdate(nil, q[0])
+		b.queues[queue] = q[1:]
+	}
+}
+
+// decide commits a decision for a new preemptor, and returns the pods to delete.
+func (b *burst) decide(name string) (victims []*preemption.Pod) {
+	b.tracker.OnAdd(podOn("", name, 9, "cpu", "4"), false)
+	b.tracker.Do(func(c *preemption.Cluster) {
+		r, err := (&preemption.Evaluator{Budgets: preemption.BudgetsRespected}).Preempt(b.t.Context(), c, c.Pod("default", name))
+		if err == nil {
+			err = c.Commit(r)
+		}
+		if err != nil {
+			b.t.Fatal(err)
+		}
+		victims = r.Delete
+	})
+	return victims
+}
+
+func (b *burst) preempt(name string) {
+	for _, victim := range b.decide(name) {
+		i := slices.IndexFunc(b.pods, func(p *v1.Pod) bool { return p.Name == victim.Name })
+		if b.pods[i].DeletionTimestamp != nil {
+			b.t.Fatalf("%s is evicted twice", victim)
+		}
+		b.change(i, func(p *v1.Pod) { p.Status.Message = "an update from before the eviction" })
+		b.change(i, func(p *v1.Pod) {
+			p.Status.Conditions = append(p.Status.Conditions, v1.PodCondition{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler})
+		})
+		b.change(i, func(p *v1.Pod) { p.DeletionTimestamp = &metav1.Time{} })
+		b.evicted++
+	}
+}
+
+// However informers and the controller lag, and across restarts, a burst takes what the PDB allows.
+func TestKeepBudgets(t *testing.T) {
+	for seed := range uint64(200) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		nodes, allowed := 12+r.IntN(12), 1+r.IntN(10)
+		b := newBurst(t, nodes, allowed)
+		seen := 0 // the evictions that the controller knows of
+		for i := range 2 * nodes {
+			b.preempt(fmt.Sprint("api-", i))
+			for range r.IntN(5) {
+				b.deliver(r.IntN(2))
+			}
+			if r.IntN(2) == 0 {
+				seen += r.IntN(b.evicted - seen + 1)
+				b.syncStatus(nodes - seen)
+			}
+			if i < nodes/2 && r.IntN(8) == 0 {
+				b.restart()
+			}
+		}
+		if b.evicted != allowed || b.tracker.Err() != nil {
+			t.Fatalf("seed %d: %d of %d pods are evicted, want %d; %v", seed, b.evicted, nodes, allowed, b.tracker.Err())
+		}
+	}
+}
+
+func TestKeptBudgetAfterForget(t *testing.T) {
+	b := newBurst(t, 3, 1)
+	victims := b.decide("first")
+	if more := b.decide("second"); len(victims) != 1 || len(more) != 0 {
+		t.Fatalf("victims %v and then %v, want one and none", victims, more)
+	}
+	b.tracker.Forget(victims...)
+	if again := b.decide("third"); len(again) != 1 {
+		t.Errorf("after the eviction has failed the victims are %v, want one", again)
+	}
+}
