@@ -67,7 +67,7 @@ func (a Amount) validate(name string) error {
 // pods beyond those that must stay, never negative, and none while no pod is
 // expected. With neither limit set it is none: the controller then expects no pod.
 //
-// It corresponds to the arithmetic of the disruption controller
+// It corresponds to the calculation of the disruption controller
 // (pkg/controller/disruption), and is an error where validation would have
 // rejected the budget.
 func (a Availability) DisruptionsAllowed() (int32, error) {

@@ -12,22 +12,22 @@ import (
 // A caller's filter that fails rules a node out; the failure is returned if
 // no other node can be cleared. Examine makes all calls: it tests every node, and
 // dry-runs those that evictions may help. Preempt leaves out calls whose answer
-// cannot matter: about nodes that arithmetic refuses, or that cost more than the
-// best. A filter that would fail in such a call does not fail for Preempt. So the
-// decision is the one of Examine, or, if a filter failed in no call that Preempt
+// cannot matter: about nodes where no eviction frees the requested resources, or that
+// cost more than the best. A filter that would fail in such a call does not fail for Preempt.
+// So the decision is the one of Examine, or, if a filter failed in no call that Preempt
 // made, the one of Examine with a filter that does not fail.
 //
-// Preempt evaluates few nodes; see docs/engine.md. It asks Statuses about every node, and
-// Filters, Eligible, Compare and Accept about the nodes that a lower bound from resource
-// requests leaves in question. The more they refuse, the more nodes that takes. Custom Orders
-// after built-in ones see only the candidates that are tied by those.
+// Preempt evaluates few nodes. It asks Statuses about every node, and Filters, Eligible, Compare
+// and Accept about the nodes that could win, judged by resource requests alone. The more they
+// refuse, the more nodes that takes. Custom Orders after built-in ones see only the candidates
+// that are tied by those.
 //
 // It evaluates every node, as Examine does, with a custom order first, with an extender that is
 // interested in the preemptor, and with Filters that lack NodeResources. With Sampling it tests
 // every node and evaluates the sample.
 //
-// In a cluster with a [Queue] or an elastic [PodGroup], victims follow the rules of
-// docs/tenants.md.
+// In a cluster with a [Queue] or an elastic [PodGroup], victims follow the rules between tenants,
+// which the manual states in docs/tenants.md.
 //
 // It corresponds to the Evaluator of kube-scheduler's preemption package
 // together with the DefaultPreemption plugin.

@@ -7,8 +7,8 @@ package preemption
 // function must be safe for concurrent use.
 //
 // It is the cheapest kind of filter: [Evaluator.Preempt] asks it first, and only
-// about nodes that arithmetic leaves in question. Where many preemptors ask for the
-// same, [NodeFilterBy] is cheaper still. A filter of one's own that has more to prepare
+// about nodes that could have the requested resources. Where many preemptors ask for the
+// same, [NodeFilterBy] is cheaper still. A custom filter that has more to prepare
 // declares the same by a method; see [Prepared].
 func NodeFilter(name string, answer func(preemptor *Pod, node *Node) Status) Filter {
 	return nodeFilter{name: name, answer: answer}

@@ -4,10 +4,12 @@ import "errors"
 
 // FitsWithNominated is the fit test of preemption. The pods nominated to the
 // node that would keep their place, those of a priority equal to or higher than
-// the preemptor's or of another queue, and never the preemptor itself, are added. Against a
-// system-critical preemptor only priority counts; [Queue.ByPriority] is not known here. If the preemptor
+// the preemptor's or of another queue, and never the preemptor itself, are added. If the preemptor
 // fits it is tested again without them, since they may never arrive. Both tests
 // must pass; a refusal of the first is returned without the second.
+//
+// Against a system-critical preemptor only priority counts. The function is not given the queues,
+// so [Queue.ByPriority] has no effect on it.
 //
 // The dry run is left as it was. The cost is at most two Fits calls. It
 // corresponds to RunFilterPluginsWithNominatedPods of kube-scheduler.

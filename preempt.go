@@ -16,7 +16,7 @@ import (
 //     extenders are asked, and the best candidate is picked ([PickOneNode]). If
 //     there is none, preemption is unhelpful.
 //
-// Filters are asked only about nodes that arithmetic leaves in question, and
+// Filters are asked only about nodes that could have the requested resources, and
 // Preempt leaves out calls whose answer follows from others: of monotone filters,
 // and Fits where a built-in filter refuses. What such a call would have failed
 // with is not seen. A failure that is seen counts as in Examine, which makes all

@@ -49,9 +49,8 @@ type Result struct {
 	// Nomination says what becomes of the preemptor's own nomination.
 	Nomination Nomination
 	// FilterRuns counts how often the filters were run on a node to find this out:
-	// the calls of DryRun.Fits by the path that decided. The engine's own arithmetic
-	// is not counted, so a Preempt by the engine has few, and with the built-in
-	// filters none.
+	// the calls of DryRun.Fits. Unless Preempt has to evaluate every node (see [Evaluator]), it
+	// checks resources, ports and node filters without such calls, so it counts few or none.
 	FilterRuns int
 }
 

@@ -1,5 +1,8 @@
-// Package preemptiontest checks implementations of [preemption.Filter] against
-// the laws of that interface, as testing/fstest checks file systems.
+// Package preemptiontest checks custom filters and decisions in tests.
+//
+// [TestFilter] checks an implementation of [preemption.Filter] against the contract of that
+// interface, as testing/fstest checks file systems. [CheckResult] and [CheckGang] check a decision
+// for a pod or a gang against the definitions and, in small clusters, against a brute force.
 package preemptiontest
 
 import (

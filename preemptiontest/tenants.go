@@ -10,15 +10,17 @@ import (
 	"example.com/preemption"
 )
 
-// CheckGang checks a decision for a gang against the definitions of docs/tenants.md, before it is
-// committed:
+// CheckGang checks a decision for a gang, in a cluster with or without queues, before it is
+// committed. A gang that waits or is ineligible passes unchecked.
 //
 //   - The plan is legal: enough members fit where they are placed, the required ones among them and
 //     all in one domain, and the rules on limits, minimums, priority and guarantees hold.
 //   - In a cluster with queues or elastic groups no victim can be spared, and the violations are
 //     counted exactly. Where PDBs are respected there are none.
-//   - If the result is Exact and the cluster runs at most s.Most pods, no plan is better, and there
-//     is none if it is unhelpful. That tries every set of victims and every placement.
+//   - If the result is Exact, the gang may preempt and the cluster runs at most s.Most pods, no
+//     plan is better, and there is none if it is unhelpful. That tries every set of victims and
+//     every placement. Plans rank as between tenants, with exact violations and
+//     [preemption.Pod.Cost]; Accept is not asked.
 //
 // Of the settings Evaluator and Most count. The error says all that is wrong.
 func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) error {
