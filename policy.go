@@ -54,8 +54,8 @@ const (
 	// budgets did.
 	//
 	// It is only as good as the PDBs in the cluster. Their status lags behind evictions, so a
-	// scheduler that copies it breaks PDBs in a burst: set KeepBudgets on the Tracker of the module
-	// kube, or keep what [Cluster.Commit] has charged until the status has caught up.
+	// scheduler that copies it breaks PDBs in a burst: call Tracker.KeepBudgets of the package
+	// kube/stable, or keep what [Cluster.Commit] has charged until the status has caught up.
 	BudgetsRespected
 )
 
