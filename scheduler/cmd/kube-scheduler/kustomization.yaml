@@ -16,6 +16,10 @@ patches:
     - op: replace
       path: /spec/template/spec/volumes/0/configMap/name
       value: preemption-scheduler-config
+    # For a small cluster. No limit: memory grows with the pods, and a killed scheduler is an outage.
+    - op: add
+      path: /spec/template/spec/containers/0/resources
+      value: {requests: {cpu: 100m, memory: 256Mi}}
 images:
 - name: registry.example.com/preemption-scheduler
   newName: registry.example.com/preemption-scheduler # yours
