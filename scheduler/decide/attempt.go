@@ -37,12 +37,20 @@ func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
 		return nil, fwk.AsStatus(err)
 	}
 	a.pod, a.decision.Pod = latest, latest
+	if a.policy.Shadow {
+		return a.shadow()
+	}
 	if a.guard != nil && a.guard.budgets != nil {
 		if node := a.evictions.waitsOn(a.handle, a.pod, a.statuses); node != "" {
 			a.decision.Outcome = Ineligible
 			// Naming the node keeps the nomination even if the pod's status lacks it so far.
 			return framework.NewPostFilterResultWithNominatedNode(node), fwk.NewStatus(fwk.Unschedulable, preemption.ReasonTerminating)
 		}
+	}
+	a.checkRoom(a.pod)
+	if _, status := a.backoffs.active(a.pod); status != nil {
+		a.decision.Outcome = Ineligible
+		return nil, status
 	}
 
 	a.decision.Reason = a.decide()
@@ -77,7 +85,7 @@ func (a *attempt) plain() *upstream.Evaluator {
 // search leaves the decision to kube-scheduler.
 func (a *attempt) search() (*fwk.PostFilterResult, *fwk.Status) {
 	if a.guard == nil {
-		a.evictions.begin(a.pod, "", nil)
+		a.evictions.begin(a.pod, nil)
 		return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 	}
 	a.guard = a.guard.again()
@@ -206,4 +214,23 @@ func (a *attempt) ask() error {
 		return nil
 	}
 	return fmt.Errorf("nominations changed %d times", attempts)
+}
+
+// dryRunOn returns the status of kube-scheduler's dry run of a node, within the policy if g is not nil.
+func (a *attempt) dryRunOn(name string, g *guard) *fwk.Status {
+	dryRun := a.evaluator.Interface
+	if g != nil {
+		dryRun = guardedDryRun{dryRun, g}
+	}
+	node, err := a.handle.SnapshotSharedLister().NodeInfos().Get(name)
+	if err != nil {
+		return fwk.AsStatus(err)
+	}
+	potential, err := a.evaluator.GetVictimsOnNode(a.ctx, node)
+	if err != nil {
+		return fwk.AsStatus(err)
+	}
+	// PDBs only order the victims, and have no say in the status.
+	_, _, status := dryRun.SelectVictimsOnNode(a.ctx, a.cycle.Clone(), a.pod, node.Snapshot(), potential, nil)
+	return status
 }

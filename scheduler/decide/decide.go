@@ -11,7 +11,8 @@
 // kube-scheduler's message itself, unless the profile has custom filter plugins.
 //
 // Under a [Policy] the library's own victims are evicted, once the profile's filters
-// have passed without them, and kube-scheduler's search keeps to the policy too.
+// have passed without them, and kube-scheduler's search keeps to the policy too. Each
+// victim's protection is checked again when it is evicted.
 //
 // The package imports neither the registry of plugins nor the plugin
 // DefaultPreemption, so that it can be put into that plugin as well.
@@ -21,12 +22,14 @@ import (
 	"context"
 	"reflect"
 	"sync"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
@@ -64,6 +67,9 @@ type Decider struct {
 	policy    Policy
 	evictions evictions
 	held      heldPods
+	backoffs  backoffs
+
+	warnOfRoles sync.Once
 
 	mu    sync.Mutex
 	state *state
@@ -89,6 +95,7 @@ func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *up
 		profile:   profile{handle: handle, features: features},
 		evictions: evictions{executor: executor},
 		held:      heldPods{pods: map[types.UID]heldPod{}},
+		backoffs:  backoffs{pods: map[types.UID]*backoff{}},
 		state:     state,
 	}, nil
 }
@@ -103,16 +110,27 @@ func isDefaultPreemption(dryRun upstream.Interface) bool {
 // Preempt does what Evaluator.Preempt of kube-scheduler does, with the library
 // choosing the node.
 func (d *Decider) Preempt(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
-	a := &attempt{Decider: d, ctx: ctx, cycle: cycle, pod: pod, statuses: statuses, guard: d.newGuard(corev1helpers.PodPriority(pod))}
+	began := time.Now()
+	a := &attempt{Decider: d, ctx: ctx, cycle: cycle, pod: pod, statuses: statuses, guard: d.newGuard(pod.Namespace, corev1helpers.PodPriority(pod))}
 	result, status := a.run()
-	d.nominated(pod, result)
-	if a.guard != nil {
-		if status.IsSuccess() {
-			a.guard.held = hold{}
+	held, backingOff := d.backoffs.active(pod)
+	switch {
+	case status.IsSuccess():
+		held = hold{}
+		d.madeRoom(pod, result.NominatedNodeName)
+	case backingOff != nil:
+		status = backingOff
+	case a.guard != nil:
+		held = a.guard.held
+		if node := a.nodeToWaitOn(); node != "" && status.IsRejected() {
+			result = framework.NewPostFilterResultWithNominatedNode(node)
 		}
-		a.decision.HeldBy = sets.List(a.guard.held.rules)
-		d.held.set(a.guard.held, pod)
 	}
+	d.nominated(pod, result)
+	if len(held.rules) > 0 {
+		a.decision.HeldBy = sets.List(held.rules)
+	}
+	d.setHold(ctx, held, began, pod)
 	if d.options.Observe != nil {
 		d.options.Observe(a.decision)
 	}

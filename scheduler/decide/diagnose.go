@@ -138,7 +138,7 @@ func (d *diagnosis) heldBy(n *preemption.Node, run preemption.DryRun) ([]string,
 		if status, err := d.fits(n, run); err != nil {
 			return nil, err
 		} else if !status.Fits() {
-			return d.guard.note(protection.holds[rule]), nil
+			return d.guard.noteOn(n.Name, protection, rule), nil
 		}
 	}
 	return nil, errFeasible
@@ -160,19 +160,7 @@ func (d *diagnosis) verify(n *preemption.Node, reasons []string) error {
 
 // dryRun returns the reasons of kube-scheduler's dry run, within the policy if g is not nil.
 func (d *diagnosis) dryRun(n *preemption.Node, g *guard) ([]string, error) {
-	dryRun := d.evaluator.Interface
-	if g != nil {
-		dryRun = guardedDryRun{dryRun, g}
-	}
-	node, err := d.handle.SnapshotSharedLister().NodeInfos().Get(n.Name)
-	if err != nil {
-		return nil, err
-	}
-	potential, err := d.evaluator.GetVictimsOnNode(d.ctx, node)
-	if err != nil {
-		return nil, err
-	}
-	_, _, status := dryRun.SelectVictimsOnNode(d.ctx, d.cycle.Clone(), d.pod, node.Snapshot(), potential, d.state.objects.charged)
+	status := d.dryRunOn(n.Name, g)
 	if !status.IsRejected() {
 		return nil, cmp.Or(status.AsError(), errFeasible)
 	}

@@ -22,6 +22,8 @@ type changes struct {
 	// The names of the objects that changed.
 	budgets, groups, composites, namespaces map[types.NamespacedName]bool
 	claims                                  []claim
+	// lost says that notes were dropped, so that everything has to be looked at.
+	lost bool
 }
 
 // A claim says that a pod is nominated to a node, or not any more, by what
@@ -32,9 +34,26 @@ type claim struct {
 	pod       types.UID
 	node      string
 	nominated bool
-	object    *v1.Pod // the pod as it was seen; nil if nobody saw it
+	seen      *version // of the pod; nil if nobody saw it
 	until     time.Time
 }
+
+// A version is what tells two versions of a pending pod apart.
+type version struct {
+	resourceVersion string
+	generation      int64
+	labels          map[string]string
+}
+
+func versionOf(p *v1.Pod) *version {
+	if p == nil {
+		return nil
+	}
+	return &version{p.ResourceVersion, p.Generation, p.Labels}
+}
+
+// maxNotes bounds each kind of notes. Only a decision takes them, and a standby makes none.
+const maxNotes = 1024
 
 // patience is how long the nominator is given to come to agree with a claim.
 const patience = time.Second
@@ -59,7 +78,11 @@ func (e *events) nomination(pod types.UID, from, to string, object *v1.Pod) {
 		e.noted.claims = append(e.noted.claims, claim{pod, from, false, nil, until})
 	}
 	if to != "" {
-		e.noted.claims = append(e.noted.claims, claim{pod, to, true, object, until})
+		e.noted.claims = append(e.noted.claims, claim{pod, to, true, versionOf(object), until})
+	}
+	// A recent claim may be in no pod's status yet, so it stays.
+	for len(e.noted.claims) > maxNotes && time.Now().After(e.noted.claims[0].until) {
+		e.noted.claims, e.noted.lost = e.noted.claims[1:], true
 	}
 }
 
@@ -128,7 +151,12 @@ func (e *events) names(set func(*changes) map[types.NamespacedName]bool) cache.R
 		if m, ok := deleted(o).(metav1.Object); ok {
 			e.mu.Lock()
 			defer e.mu.Unlock()
-			set(&e.noted)[types.NamespacedName{Namespace: m.GetNamespace(), Name: m.GetName()}] = true
+			names := set(&e.noted)
+			if len(names) >= maxNotes {
+				clear(names)
+				e.noted.lost = true
+			}
+			names[types.NamespacedName{Namespace: m.GetNamespace(), Name: m.GetName()}] = true
 		}
 	}
 	return cache.ResourceEventHandlerFuncs{AddFunc: note, UpdateFunc: func(_, o any) { note(o) }, DeleteFunc: note}

@@ -7,11 +7,7 @@ import (
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
-	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
@@ -21,126 +17,102 @@ import (
 
 type preemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error)
 
-// evictions reports the work of a profile's executor to the ledger.
+// evictions follows the work of a profile's executor: the latest round of each preemptor.
 type evictions struct {
 	executor *upstream.Executor
 	evict    preemptPod       // the executor's own
 	ledger   *informed.Shared // nil without Enforce
-	client   kubernetes.Interface
 
 	mu     sync.Mutex
 	latest map[types.UID]*round // by preemptor
 }
 
-// A round is one decision to evict.
-type round struct {
-	pod         *v1.Pod // the preemptor, or a member of it
-	node        string
-	reservation *ledger.Reservation
-	victims     *extenderv1.Victims // identifies the executor's candidate once that is known
+// attach routes the executor's evictions through their rounds.
+func (d *Decider) attach(l *informed.Shared) {
+	e := &d.evictions
+	e.ledger, e.latest, e.evict = l, map[types.UID]*round{}, e.executor.PreemptPod
+	e.executor.PreemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error) {
+		return d.roundFor(ctx, c, preemptor).evict(ctx, victim)
+	}
 }
-
-func (e *evictions) attach(l *informed.Shared, client kubernetes.Interface) {
-	e.ledger, e.client, e.latest = l, client, map[types.UID]*round{}
-	e.evict, e.executor.PreemptPod = e.executor.PreemptPod, e.preemptPod
-}
-
-func (e *evictions) tracked() bool { return e.ledger != nil && e.ledger.Enabled() }
 
 // reserve is the ledger's Reserve, if any profile tracks budgets.
 func (e *evictions) reserve(victims []*v1.Pod, respect bool) (*ledger.Reservation, []*ledger.Budget) {
-	if !e.tracked() {
+	if e.ledger == nil || !e.ledger.Enabled() {
 		return nil, nil
 	}
 	return e.ledger.Reserve(victims, respect)
 }
 
-// begin records the reservation, which may be nil, for a pod's next evictions.
-func (e *evictions) begin(pod *v1.Pod, node string, reservation *ledger.Reservation) {
+// begin records the round, which may be nil, of a pod's next evictions.
+func (e *evictions) begin(pod *v1.Pod, r *round) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if reservation == nil {
+	if r == nil || e.ledger == nil {
 		delete(e.latest, pod.UID)
 		return
 	}
-	e.latest[pod.UID] = &round{pod: pod, node: node, reservation: reservation}
+	r.pods = []*v1.Pod{pod}
+	e.latest[pod.UID] = r
 }
 
-func (e *evictions) preemptPod(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error) {
-	if !e.tracked() {
-		return e.evict(ctx, c, preemptor, victim, plugin)
-	}
-	return e.under(e.reservationFor(c, preemptor))(ctx, c, preemptor, victim, plugin)
-}
-
-// under returns the executor's eviction, reported to a reservation unless that is nil.
-func (e *evictions) under(reservation *ledger.Reservation) preemptPod {
-	if reservation == nil {
-		return e.evict
-	}
-	return func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error) {
-		if start, err := reservation.Start(victim); !start {
-			return false, err
-		}
-		inMemory, err := e.evict(ctx, c, preemptor, victim, plugin)
-		outcome := ledger.Evicted
-		if err != nil {
-			reservation.Cancel() // the executor skips the rest
-			outcome = e.readBack(ctx, victim)
-		} else if inMemory {
-			outcome = ledger.Stayed
-		}
-		reservation.Finish(victim, outcome)
-		return inMemory, err
-	}
-}
-
-// readBack asks the API server what became of a pod, since a failed request may have been
-// carried out.
-func (e *evictions) readBack(ctx context.Context, pod *v1.Pod) ledger.Outcome {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ledger.Doubt)
-	defer cancel()
-	latest, err := e.client.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
-	switch {
-	case apierrors.IsNotFound(err):
-		return ledger.Evicted
-	case err != nil:
-		return ledger.Unknown
-	case latest.UID != pod.UID || latest.DeletionTimestamp != nil:
-		return ledger.Evicted
-	}
-	return ledger.Stayed
-}
-
-// reservationFor returns the reservation of a candidate. Victims that kube-scheduler chose in a
-// profile without a policy first become known here.
-func (e *evictions) reservationFor(c upstream.Candidate, preemptor upstream.ExecutorPreemptor) *ledger.Reservation {
+// roundFor returns the round of a candidate. Victims that kube-scheduler chose without a guard
+// first become known here.
+func (d *Decider) roundFor(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) *round {
+	e := &d.evictions
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	r := e.latest[preemptor.UID()]
-	if r == nil || r.victims != nil && r.victims != c.Victims() {
-		r = &round{pod: slices.Collect(maps.Values(preemptor.Pods()))[0], node: c.Name()}
-		r.reservation, _ = e.ledger.Reserve(c.Victims().Pods, false)
+	if r == nil || r.candidate != nil && r.candidate.Victims() != c.Victims() {
+		r = &round{node: c.Name()}
 		e.latest[preemptor.UID()] = r
 	}
-	r.victims = c.Victims()
-	return r.reservation
+	if r.candidate != nil {
+		return r
+	}
+	g := d.newGuard(preemptor.GetNamespace(), preemptor.Priority())
+	if d.policy.Shadow {
+		d.reportShadow(ctx, g, r.intent, c, preemptor)
+		g = nil
+	}
+	if r.reservation == nil {
+		r.reservation, _ = e.reserve(c.Victims().Pods, false)
+	}
+	r.start(d, g, c, preemptor)
+	return r
 }
 
 // prune forgets the finished rounds of preemptors that are no longer pending.
 func (e *evictions) prune(pending func(*v1.Pod) bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	maps.DeleteFunc(e.latest, func(_ types.UID, r *round) bool { return !pending(r.pod) && r.reservation.Settled() })
+	maps.DeleteFunc(e.latest, func(uid types.UID, r *round) bool {
+		return !slices.ContainsFunc(r.pods, pending) && !e.executor.IsPodRunningPreemption(uid) && (r.reservation == nil || r.reservation.Settled())
+	})
+}
+
+// cleared returns, once for each round, the preemptors whose victims are all gone. The queue ignores
+// events for a pod while its evictions run, so if the last victim left in that time no event follows.
+func (e *evictions) cleared(exists func(*v1.Pod) bool) (pods []*v1.Pod) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for uid, r := range e.latest {
+		if r.woken || r.candidate == nil || e.executor.IsPodRunningPreemption(uid) || slices.ContainsFunc(r.candidate.Victims().Pods, exists) {
+			continue
+		}
+		r.woken = true
+		pods = append(pods, r.pods...)
+	}
+	return pods
 }
 
 // waitsOn returns the node on which a pod's own victims are still leaving, or "". kube-scheduler
 // asks the same of the pod's status and the snapshot, both of which may not show it yet.
 func (e *evictions) waitsOn(handle fwk.Handle, pod *v1.Pod, statuses fwk.NodeToStatusReader) string {
 	e.mu.Lock()
+	defer e.mu.Unlock()
 	r := e.latest[pod.UID]
-	e.mu.Unlock()
-	if r == nil || statuses.Get(r.node).Code() != fwk.Unschedulable {
+	if r == nil || r.reservation == nil || statuses.Get(r.node).Code() != fwk.Unschedulable {
 		return ""
 	}
 	node, err := handle.SnapshotSharedLister().NodeInfos().Get(r.node)

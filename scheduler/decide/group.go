@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -20,28 +21,56 @@ import (
 // MinRunTime and NeverEvict. Without these it calls plain.
 func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
 	plain fwk.PodGroupPostFilterPlugin) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	if p := &d.policy; p.Budgets == preemption.BudgetsAsUpstream && p.MinRunTime == 0 && p.NeverEvict == nil {
-		return plain.PodGroupPostFilter(ctx, state, group, schedule)
+	began, pods := time.Now(), group.GetUnscheduledPods()
+	d.checkRoom(pods...)
+	held, status := d.backoffs.active(pods...)
+	var result *fwk.PodGroupPostFilterResult
+	switch p := &d.policy; {
+	case status != nil:
+		status = groupStatus(status)
+	case p.Shadow || p.Budgets == preemption.BudgetsAsUpstream && p.MinRunTime == 0 && p.NeverEvict == nil:
+		result, status = plain.PodGroupPostFilter(ctx, state, group, schedule)
+	default:
+		result, status, held = d.preemptGroupGuarded(ctx, group, schedule)
 	}
-	priority := groupPriority(group)
-	g := d.newGuard(priority)
-	result, status := g.preemptGroup(ctx, group, priority, schedule)
-	if status.IsSuccess() {
-		g.held = hold{}
-	}
-	d.held.set(g.held, group.GetUnscheduledPods()...)
-	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
-	if message := status.Message(); message != "" {
-		status = fwk.NewStatus(status.Code(), "pod group preemption: "+message)
+	d.setHold(ctx, held, began, pods...)
+	if status.IsSuccess() && result != nil {
+		for _, pod := range pods {
+			if to := result.NominatingInfos[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}]; to != nil {
+				d.madeRoom(pod, to.NominatedNodeName)
+			}
+		}
 	}
 	return result, status
 }
 
-func groupPriority(group fwk.PodGroupInfo) int32 {
-	if composite := group.GetCompositePodGroup(); composite != nil {
-		return util.CompositePodGroupPriority(composite)
+func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status, hold) {
+	namespace, priority := groupSpec(group)
+	g := d.newGuard(namespace, priority)
+	result, status := g.preemptGroup(ctx, group, priority, schedule)
+	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
+	if status.IsSuccess() {
+		return result, groupStatus(status), hold{}
 	}
-	return util.PodGroupPriority(group.GetPodGroup())
+	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {
+		return nil, groupStatus(backingOff), held
+	}
+	return result, groupStatus(status), g.held
+}
+
+// groupStatus adds the prefix that DefaultPreemption does.
+func groupStatus(status *fwk.Status) *fwk.Status {
+	if message := status.Message(); message != "" {
+		return fwk.NewStatus(status.Code(), "pod group preemption: "+message)
+	}
+	return status
+}
+
+func groupSpec(group fwk.PodGroupInfo) (namespace string, priority int32) {
+	if composite := group.GetCompositePodGroup(); composite != nil {
+		return composite.Namespace, util.CompositePodGroupPriority(composite)
+	}
+	return group.GetPodGroup().Namespace, util.PodGroupPriority(group.GetPodGroup())
 }
 
 // preemptGroup tries kube-scheduler's own choice first. If the guard refuses that, it hides the

@@ -9,31 +9,34 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"example.com/preemption"
 	"example.com/preemption/kube/stable/ledger"
 )
 
-// A guard applies the policy to one attempt to preempt. Every eviction under a policy passes
-// its method admit.
+// A guard applies the policy to one attempt to preempt. Every decision under a policy passes
+// its method admit, and a round checks again when it evicts.
 type guard struct {
-	d            *Decider
-	now          time.Time
-	budgetPolicy preemption.BudgetPolicy
-	budgets      *ledger.Budgets // nil where they are as upstream
-	accept       func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status
-	orders       []preemption.Order
+	d              *Decider
+	namespace      string // the preemptor's
+	now            time.Time
+	ignoresRunTime bool
+	budgetPolicy   preemption.BudgetPolicy
+	budgets        *ledger.Budgets // nil where they are as upstream
+	accept         func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status
+	orders         []preemption.Order
 
 	mu     sync.Mutex
 	held   hold     // all that stood in the way
 	vetoes []string // Accept's reasons
+	// runTimeEnds says, for nodes where that may help, when minRunTime protects no pod any more.
+	runTimeEnds map[string]time.Time
 }
 
-// newGuard returns the guard for a preemptor of that priority, or nil if there is no policy.
-func (d *Decider) newGuard(priority int32) *guard {
+// newGuard returns the guard for a preemptor, or nil if there is no policy.
+func (d *Decider) newGuard(namespace string, priority int32) *guard {
 	p := &d.policy
-	g := &guard{d: d, now: time.Now(), budgetPolicy: p.BudgetsFor(priority)}
+	g := &guard{d: d, namespace: namespace, now: time.Now(), budgetPolicy: p.BudgetsFor(priority), runTimeEnds: map[string]time.Time{}}
 	if p.Accept != nil {
 		g.accept = p.Accept()
 	}
@@ -50,7 +53,7 @@ func (d *Decider) newGuard(priority int32) *guard {
 
 // again returns a guard for another search, with the latest budgets and nothing noted.
 func (g *guard) again() *guard {
-	next := &guard{d: g.d, now: g.now, budgetPolicy: g.budgetPolicy, accept: g.accept, orders: g.orders}
+	next := &guard{d: g.d, namespace: g.namespace, now: g.now, budgetPolicy: g.budgetPolicy, accept: g.accept, orders: g.orders, runTimeEnds: map[string]time.Time{}}
 	if g.budgets != nil {
 		next.budgets = g.d.evictions.ledger.Budgets()
 	}
@@ -84,24 +87,9 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 
 func (g *guard) respects() bool { return g.budgetPolicy == preemption.BudgetsRespected }
 
-// A hold says what protects victims, and so what has to change.
-type hold struct {
-	rules   sets.Set[Rule]
-	budgets sets.Set[*ledger.Budget] // those that are exceeded
-	watched sets.Set[*ledger.Budget] // those whose change may allow other victims
-	until   time.Time                // when the first run time is over
-}
-
-func (h *hold) add(rule Rule, until time.Time, budgets ...*ledger.Budget) {
-	if h.rules == nil {
-		h.rules, h.budgets, h.watched = sets.New[Rule](), sets.New[*ledger.Budget](), sets.New[*ledger.Budget]()
-	}
-	h.rules.Insert(rule)
-	h.budgets.Insert(budgets...)
-	h.watched.Insert(budgets...)
-	if !until.IsZero() && (h.until.IsZero() || until.Before(h.until)) {
-		h.until = until
-	}
+// protects reports whether the policy can forbid an eviction.
+func (g *guard) protects() bool {
+	return g.respects() || g.d.policy.MinRunTime > 0 || g.d.policy.NeverEvict != nil
 }
 
 // note records that a hold stood in the way and returns the reasons for the pod's event.
@@ -112,17 +100,17 @@ func (g *guard) note(h hold) (reasons []string) {
 		g.held.add(rule, h.until, h.budgets.UnsortedList()...)
 	}
 	maps.Copy(g.held.watched, h.watched)
-	for b := range h.budgets {
-		reasons = append(reasons, preemption.ReasonProtectedBy+b.Name().String())
+	return g.reasons(h)
+}
+
+// noteOn is note for the rule that is in the way on a node.
+func (g *guard) noteOn(node string, p *protection, rule Rule) (reasons []string) {
+	if rule != RuleNeverEvict && !p.runTimeEnds.IsZero() {
+		g.mu.Lock()
+		g.runTimeEnds[node] = p.runTimeEnds
+		g.mu.Unlock()
 	}
-	if h.rules.Has(RuleMinRunTime) {
-		reasons = append(reasons, "Victims are protected by minRunTime "+g.d.policy.MinRunTime.String())
-	}
-	if h.rules.Has(RuleNeverEvict) {
-		reasons = append(reasons, "Victims are protected by neverEvict "+g.d.policy.NeverEvict.String())
-	}
-	slices.Sort(reasons)
-	return reasons
+	return g.note(p.holds[rule])
 }
 
 // vetoed records that Accept refused a node and returns the reasons for the pod's event.
@@ -140,8 +128,9 @@ func (g *guard) vetoed(status preemption.Status) []string {
 
 // A protection classifies potential victims by the strongest rule that protects each.
 type protection struct {
-	rules []Rule // by victim
-	holds [RuleNeverEvict + 1]hold
+	rules       []Rule // by victim
+	holds       [RuleNeverEvict + 1]hold
+	runTimeEnds time.Time // the last to end
 }
 
 // classify takes the pods of each potential victim, the least important victim first: that is
@@ -151,6 +140,9 @@ func (g *guard) classify(victims [][]*v1.Pod) *protection {
 	tally := g.budgets.Tally()
 	for i, pods := range victims {
 		rule, until := g.ruleFor(pods)
+		if until.After(p.runTimeEnds) {
+			p.runTimeEnds = until
+		}
 		var exceeded []*ledger.Budget
 		if rule == noRule && g.respects() {
 			if exceeded = tally.Try(pods); len(exceeded) > 0 {
@@ -173,11 +165,11 @@ func (g *guard) classify(victims [][]*v1.Pod) *protection {
 // the run time of all is over.
 func (g *guard) ruleFor(pods []*v1.Pod) (strongest Rule, until time.Time) {
 	for _, pod := range pods {
-		rule, end := g.d.policy.protects(pod.Labels, startOf(pod), pod.DeletionTimestamp != nil, g.now)
+		rule, end := g.d.policy.protectsPod(pod, g.now)
 		if rule == RuleNeverEvict {
 			return rule, time.Time{}
 		}
-		if end.After(until) {
+		if end.After(until) && !g.ignoresRunTime {
 			strongest, until = rule, end
 		}
 	}
@@ -211,7 +203,7 @@ func (g *guard) admit(victims []*v1.Pod) (*ledger.Reservation, error) {
 		if len(exceeded) == 0 {
 			return reservation, nil
 		}
-		h.add(RuleBudgets, time.Time{}, exceeded...)
+		h = heldByBudgets(exceeded...)
 	}
 	return nil, &refusal{g.note(h)}
 }

@@ -60,13 +60,13 @@ func (s *state) knows(c claim) bool {
 	if s.holds(c) != c.nominated {
 		return false
 	}
-	return !c.nominated || c.object != nil && alike(s.nominees[c.pod].object(), c.object)
+	return !c.nominated || c.seen != nil && alike(s.nominees[c.pod].object(), c.seen)
 }
 
 // alike reports whether two versions of a pod differ in their status at most, as far
 // as matters to others while the pod is on no node.
-func alike(a, b *v1.Pod) bool {
-	return a.ResourceVersion == b.ResourceVersion || a.Generation > 0 && a.Generation == b.Generation && maps.Equal(a.Labels, b.Labels)
+func alike(a *v1.Pod, b *version) bool {
+	return a.ResourceVersion == b.resourceVersion || a.Generation > 0 && a.Generation == b.generation && maps.Equal(a.Labels, b.labels)
 }
 
 // refreshNominations calls nominations for each node.
@@ -102,7 +102,7 @@ func (s *state) nominations(node string) (changed bool, err error) {
 		object := info.GetPod()
 		x := s.nominees[object.UID] // of another copy: each call makes new ones
 		if object.UID == s.preemptor || s.pods[object.UID] != nil ||
-			x != nil && x.node == node && alike(x.object(), object) {
+			x != nil && x.node == node && alike(x.object(), versionOf(object)) {
 			continue
 		}
 		changed = true
@@ -136,7 +136,7 @@ func (s *state) removeNominee(x *nominee) error {
 	return s.cluster.RemovePod(x.pod.Namespace, x.pod.Name)
 }
 
-// listed claims what the pods say, for a state that is built afresh.
+// listed claims what the pods say, for a state that is built afresh or has lost notes.
 func (s *state) listed() []claim {
 	var claims []claim
 	until := time.Now().Add(patience)
@@ -145,6 +145,16 @@ func (s *state) listed() []claim {
 		if uid, node := nominationOf(p); node != "" {
 			claims = append(claims, claim{uid, node, true, nil, until})
 		}
+	}
+	return claims
+}
+
+// held claims the nominations that the state has, so that the nominator is asked about them again.
+func (s *state) held() []claim {
+	var claims []claim
+	until := time.Now().Add(patience)
+	for _, uid := range slices.Sorted(maps.Keys(s.nominees)) {
+		claims = append(claims, claim{uid, s.nominees[uid].node, true, nil, until})
 	}
 	return claims
 }

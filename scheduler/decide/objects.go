@@ -75,8 +75,12 @@ func (o *objects) forget() {
 	o.has = map[string]map[types.NamespacedName]bool{"budget": {}, "group": {}, "composite": {}, "namespace": {}}
 }
 
-// noteAll notes the names of all there are.
+// noteAll notes the names of all there are, and of all that the cluster has.
 func (o *objects) noteAll(noted *changes) {
+	maps.Copy(noted.budgets, o.has["budget"])
+	maps.Copy(noted.namespaces, o.has["namespace"])
+	maps.Copy(noted.groups, o.has["group"])
+	maps.Copy(noted.composites, o.has["composite"])
 	noteListed(noted.budgets, o.budgets.List)
 	noteListed(noted.namespaces, o.namespaces.List)
 	if o.groups != nil {

@@ -7,8 +7,10 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/ledger"
 )
 
@@ -21,7 +23,8 @@ type Policy struct {
 	// ViolateBudgetsFromPriority, if not nil, is the lowest priority of the preemptors for which
 	// respected budgets are only counted exactly.
 	ViolateBudgetsFromPriority *int32
-	// MinRunTime protects pods for so long after their start.
+	// MinRunTime protects pods for so long after their start, or after their binding until the
+	// kubelet reports a start.
 	MinRunTime time.Duration
 	// NeverEvict, if not nil, protects the pods that it matches.
 	NeverEvict labels.Selector
@@ -31,6 +34,9 @@ type Policy struct {
 	Orders func() []preemption.Order
 	// HeldBack, if not nil, is told how many pods the policy keeps pending when that changes.
 	HeldBack func(pods int)
+	// Shadow evicts as kube-scheduler does, and only reports what the rest of the policy would do.
+	Shadow  bool
+	Reports Reports
 }
 
 // BudgetsFor returns the budget policy for a preemptor of that priority.
@@ -49,7 +55,11 @@ func (p *Policy) Eligible(now time.Time) func(*preemption.Pod, *preemption.Victi
 	}
 	return func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 		for _, pod := range v.Pods {
-			if rule, _ := p.protects(pod.Labels, pod.Start, pod.Termination != preemption.NotTerminating, now); rule != noRule {
+			start := pod.Start
+			if object := kube.PodOf(pod); start.IsZero() && object != nil {
+				start = startOf(object, now)
+			}
+			if rule, _ := p.protects(pod.Labels, start, pod.Termination != preemption.NotTerminating, now); rule != noRule {
 				return false
 			}
 		}
@@ -70,11 +80,24 @@ func (p *Policy) protects(podLabels labels.Set, start time.Time, terminating boo
 	return noRule, time.Time{}
 }
 
-func startOf(pod *v1.Pod) time.Time {
-	if pod.Status.StartTime == nil {
-		return time.Time{}
+func (p *Policy) protectsPod(pod *v1.Pod, now time.Time) (Rule, time.Time) {
+	return p.protects(pod.Labels, startOf(pod, now), pod.DeletionTimestamp != nil, now)
+}
+
+// startOf returns when a pod's run time began. Until the kubelet reports that, it is the binding,
+// which for a pod that was created on its node is its creation.
+func startOf(pod *v1.Pod, now time.Time) time.Time {
+	if pod.Status.StartTime != nil {
+		return pod.Status.StartTime.Time
 	}
-	return pod.Status.StartTime.Time
+	_, scheduled := podutil.GetPodCondition(&pod.Status, v1.PodScheduled)
+	switch {
+	case pod.Spec.NodeName == "" || scheduled != nil && scheduled.Status != v1.ConditionTrue:
+		return now // it is being bound
+	case scheduled != nil && !scheduled.LastTransitionTime.IsZero():
+		return scheduled.LastTransitionTime.Time
+	}
+	return pod.CreationTimestamp.Time
 }
 
 // A Rule is a part of a Policy that can keep a pod pending.
@@ -87,22 +110,32 @@ const (
 	RuleMinRunTime
 	RuleNeverEvict
 	RuleAccept
+	RuleBackoff // after a refused or failed eviction, or after another scheduler took the room
 )
 
-// String returns "budgets", "minRunTime", "neverEvict" or "accept".
+// String returns "budgets", "minRunTime", "neverEvict", "accept" or "backoff".
 func (r Rule) String() string {
-	return [...]string{"", "budgets", "minRunTime", "neverEvict", "accept"}[r]
+	return [...]string{"", "budgets", "minRunTime", "neverEvict", "accept", "backoff"}[r]
 }
 
 // Enforce sets the policy. It must be called once, before the informers of the handle are
 // started; the context ends its background work. Call it with the zero Policy in profiles that
 // have none, so that their evictions count for the profiles that do.
+//
+// Under respected budgets, MinRunTime or NeverEvict the Decider makes the API calls of an eviction
+// itself, in the place of the executor's PreemptPod.
 func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
 	d.policy = policy
-	d.evictions.attach(ledger.For(ctx, d.handle.SharedInformerFactory()), d.handle.ClientSet())
+	d.attach(ledger.For(ctx, d.handle.SharedInformerFactory()))
 	if policy.Budgets != preemption.BudgetsAsUpstream {
 		if err := d.evictions.ledger.Enable(); err != nil {
 			return fmt.Errorf("tracking budgets: %w", err)
+		}
+	}
+	if policy.NeverEvict != nil {
+		pods := d.handle.SharedInformerFactory().Core().V1().Pods().Informer()
+		if _, err := pods.AddEventHandler(d.held.watchLabels(policy.NeverEvict)); err != nil {
+			return fmt.Errorf("watching labels: %w", err)
 		}
 	}
 	go d.retry(ctx)

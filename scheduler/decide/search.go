@@ -17,18 +17,18 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
-	"example.com/preemption/kube/stable/ledger"
 )
 
 // search is kube-scheduler's own search within the policy, for what the library cannot decide.
 func (g *guard) search(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
-	executor, reservation := g.executor()
+	executor, r := g.executor()
 	result, status := g.evaluator(pod, executor).Preempt(ctx, cycle, pod, statuses)
-	if r := refused(status.AsError()); r != nil {
-		return framework.NewPostFilterResultWithNominatedNode(""), fwk.NewStatus(fwk.Unschedulable, r.Error())
+	if refusal := refused(status.AsError()); refusal != nil {
+		return framework.NewPostFilterResultWithNominatedNode(""), fwk.NewStatus(fwk.Unschedulable, refusal.Error())
 	}
 	if status.IsSuccess() {
-		g.d.evictions.begin(pod, result.NominatedNodeName, reservation())
+		r.node = result.NominatedNodeName
+		g.d.evictions.begin(pod, r)
 	}
 	if result == nil && status.IsRejected() && len(g.held.rules) > 0 { // extenders left no node
 		reasons := append(g.note(g.held), g.vetoes...)
@@ -39,24 +39,26 @@ func (g *guard) search(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, s
 }
 
 // executor returns an executor that evicts nothing unless the guard admits the whole candidate,
-// and a function that returns the reservation afterwards. The victims are not known before
+// and the round that it carries out. The victims are not known before
 // the executor runs, so it is synchronous: the next decision has to see them.
-func (g *guard) executor() (*upstream.Executor, func() *ledger.Reservation) {
+func (g *guard) executor() (*upstream.Executor, *round) {
 	features := g.d.features
 	features.EnableAsyncPreemption = false
 	executor := upstream.NewExecutor(g.d.handle, features)
-	var (
-		once        sync.Once
-		reservation *ledger.Reservation
-		err         error
-	)
-	executor.PreemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error) {
-		if once.Do(func() { reservation, err = g.admit(c.Victims().Pods) }); err != nil {
+	r := &round{}
+	var once sync.Once
+	var err error
+	executor.PreemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, _ string) (bool, error) {
+		once.Do(func() {
+			r.reservation, err = g.admit(c.Victims().Pods)
+			r.start(g.d, g, c, preemptor)
+		})
+		if err != nil {
 			return false, err
 		}
-		return g.d.evictions.under(reservation)(ctx, c, preemptor, victim, plugin)
+		return r.evict(ctx, victim)
 	}
-	return executor, func() *ledger.Reservation { return reservation }
+	return executor, r
 }
 
 // evaluator returns kube-scheduler's evaluator with the policy in its dry runs and extenders.
@@ -108,7 +110,7 @@ func (r guardedDryRun) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleS
 		case !status.IsSuccess() || len(victims) == 0:
 			return nil, 0, status
 		case rule != noRule:
-			return nil, 0, fwk.NewStatus(fwk.Unschedulable, r.g.note(p.holds[rule])...)
+			return nil, 0, fwk.NewStatus(fwk.Unschedulable, r.g.noteOn(node.Node().Name, p, rule)...)
 		}
 		if reasons := r.g.veto(preemptor, node, victims); reasons != nil {
 			return nil, 0, fwk.NewStatus(fwk.Unschedulable, reasons...)

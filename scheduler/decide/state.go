@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -82,13 +81,16 @@ func (s *state) follow(preemptor types.UID) (err error) {
 		}
 	}()
 	if s.cluster == nil {
-		if err := s.build(list); err != nil {
-			return err
-		}
-		s.objects.noteAll(&noted)
-		claims = append(slices.Clip(claims), s.listed()...)
-	} else if err := s.followNodes(list); err != nil {
+		err, noted.lost = s.build(list), true
+	} else {
+		err = s.followNodes(list)
+	}
+	if err != nil {
 		return err
+	}
+	if noted.lost {
+		s.objects.noteAll(&noted)
+		claims = slices.Concat(claims, s.listed(), s.held())
 	}
 	if err := s.objects.apply(s.cluster, &noted); err != nil {
 		return err
@@ -99,12 +101,7 @@ func (s *state) follow(preemptor types.UID) (err error) {
 // drop gives the cluster up, to be built afresh. What is known of nominations and
 // is not in the pods yet is noted again; of the rest nothing is lost.
 func (s *state) drop(claims []claim) {
-	claims = slices.Clip(claims)
-	until := time.Now().Add(patience)
-	for _, uid := range slices.Sorted(maps.Keys(s.nominees)) {
-		claims = append(claims, claim{uid, s.nominees[uid].node, true, nil, until})
-	}
-	s.events.again(claims)
+	s.events.again(slices.Concat(claims, s.held()))
 	s.cluster = nil
 	s.nominees = make(map[types.UID]*nominee)
 	s.nominatedTo = make(map[string][]types.UID)

@@ -402,6 +402,10 @@ func TestFollowsEvents(t *testing.T) {
 			continue // several events between two cycles
 		}
 		w.fatal(w.cache.UpdateSnapshot(logger, w.snapshot))
+		if i%50 == 0 { // as on a standby, which keeps only the claims that are in no status yet
+			own := slices.DeleteFunc(w.state.events.take().claims, func(c claim) bool { return c.seen != nil })
+			w.state.events.noted.claims, w.state.events.noted.lost = own, true
+		}
 		before := w.state.cluster
 		w.fatal(w.state.follow(""))
 		if w.state.cluster != before {

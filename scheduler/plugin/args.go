@@ -47,10 +47,14 @@ type Args struct {
 	// Victims says how victims are chosen on a node: greedily as in kube-scheduler
 	// (Reprieve, the default), or as the best of all sets (Best).
 	Victims string `json:"victims,omitempty"`
-	// MinRunTime protects a pod for so long after its start, such as "10m".
+	// MinRunTime protects a pod for so long after its start, such as "10m". Until
+	// the kubelet reports a start, the binding counts as one.
 	MinRunTime string `json:"minRunTime,omitempty"`
 	// NeverEvict selects pods of any namespace that are never victims.
 	NeverEvict *metav1.LabelSelector `json:"neverEvict,omitempty"`
+	// Shadow evicts as DefaultPreemption does, and reports in metrics and the log what the
+	// other arguments would have changed.
+	Shadow bool `json:"shadow,omitempty"`
 }
 
 // The values of Args.
@@ -133,10 +137,10 @@ func (a *Args) validate() error {
 }
 
 // PolicyOf validates the plugin's arguments, as kube-scheduler passes them from a
-// configuration, and returns the policy that they describe.
+// configuration, and returns the policy that they enforce. With Shadow that is none.
 func PolicyOf(args runtime.Object) (decide.Policy, error) {
 	parsed, err := parseArgs(args)
-	if err != nil {
+	if err != nil || parsed.Shadow {
 		return decide.Policy{}, err
 	}
 	policy, _ := parsed.policy()
@@ -146,6 +150,7 @@ func PolicyOf(args runtime.Object) (decide.Policy, error) {
 // policy converts completed arguments.
 func (a *Args) policy() (p decide.Policy, wrong field.ErrorList) {
 	path := field.NewPath("args")
+	p.Shadow = a.Shadow
 	var known bool
 	if p.Budgets, known = budgetPolicies[a.Budgets]; !known {
 		wrong = append(wrong, field.NotSupported(path.Child("budgets"), a.Budgets, slices.Sorted(maps.Keys(budgetPolicies))))

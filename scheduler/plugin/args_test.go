@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/cmd/kube-scheduler/app/options"
@@ -92,4 +93,34 @@ func TestSavedConfiguration(t *testing.T) {
 	s.args, s.nodes, s.pods = *args, s.nodes[:1], s.pods[:1]
 	b := newPolicyBench(t, s)
 	b.wantEvicts(urgent("a"), "n1", "web-1")
+}
+
+// The sample of 703e857, with every argument that it offered turned on, means what it meant.
+func TestSavedPolicy(t *testing.T) {
+	c, err := options.LoadConfigFromFile(klog.Background(), "testdata/config-703e857.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved := c.Profiles[0].PluginConfig
+	args, err := parseArgs(saved[slices.IndexFunc(saved, func(c config.PluginConfig) bool { return c.Name == Name })].Args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := &Args{Nodes: NodesAll, CrossCheck: CrossCheckNone, Budgets: BudgetsRespected, Victims: VictimsBest, MinRunTime: "10m",
+		ViolateBudgetsFromPriority: new(int32(2000000000)), NeverEvict: &metav1.LabelSelector{MatchLabels: map[string]string{"example.com/never-evict": "true"}}}
+	want.MinCandidateNodesPercentage, want.MinCandidateNodesAbsolute = new(int32(10)), new(int32(100))
+	if d := cmp.Diff(want, args); d != "" {
+		t.Errorf("(- want, + got):\n%s", d)
+	}
+	s := guarded()
+	s.args = *args
+	newPolicyBench(t, s).wantEvicts(urgent("a"), "n3", "batch")
+}
+
+// Predictions read the policy that is enforced.
+func TestShadowEnforcesNoPolicy(t *testing.T) {
+	p, err := PolicyOf(&runtime.Unknown{Raw: []byte("{shadow: true, minRunTime: 1m}")})
+	if err != nil || p.MinRunTime != 0 {
+		t.Errorf("%+v, %v", p, err)
+	}
 }

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"sync"
+	"time"
 
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
@@ -36,14 +37,35 @@ var (
 	}, []string{"profile"})
 	heldBack = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "held_back_total", StabilityLevel: metrics.ALPHA,
-		Help: "Attempts of single pods that a rule kept from preempting: budgets, minRunTime, neverEvict or accept.",
+		Help: "Attempts of single pods that a rule kept from preempting: budgets, minRunTime, neverEvict, accept or backoff.",
 	}, []string{"profile", "rule"})
 	heldBackPods = metrics.NewGaugeVec(&metrics.GaugeOpts{
 		Subsystem: subsystem, Name: "held_back_pods", StabilityLevel: metrics.ALPHA,
-		Help: "Pods that are pending because their victims are protected.",
+		Help: "Pods that are pending because their victims are protected, or because they back off.",
 	}, []string{"profile"})
+	oldestHeldBack = metrics.NewGaugeVec(&metrics.GaugeOpts{
+		Subsystem: subsystem, Name: "held_back_oldest_seconds", StabilityLevel: metrics.ALPHA,
+		Help: "For how long the oldest of those pods has been held back; 0 if there is none.",
+	}, []string{"profile"})
+	evictions = metrics.NewCounterVec(&metrics.CounterOpts{
+		Subsystem: subsystem, Name: "evictions_total", StabilityLevel: metrics.ALPHA,
+		Help: "Evictions by result: evicted, refused (the victim has become protected since the decision) or failed. A refusal or failure ends the evictions of its decision.",
+	}, []string{"profile", "result"})
+	roomTaken = metrics.NewCounterVec(&metrics.CounterOpts{
+		Subsystem: subsystem, Name: "room_taken_total", StabilityLevel: metrics.ALPHA,
+		Help: "Times that another scheduler's pod took the room made for a preemptor.",
+	}, []string{"profile"})
+	shadowDecisions = metrics.NewCounterVec(&metrics.CounterOpts{
+		Subsystem: subsystem, Name: "shadow_decisions_total", StabilityLevel: metrics.ALPHA,
+		Help: "Preemptions in shadow mode by what the policy would have done: same, other_victims, held_back or unknown.",
+	}, []string{"profile", "result"})
+	shadowSpared = metrics.NewCounterVec(&metrics.CounterOpts{
+		Subsystem: subsystem, Name: "shadow_spared_total", StabilityLevel: metrics.ALPHA,
+		Help: "Pods evicted in shadow mode that a rule would have spared: budgets (PDB violations saved), minRunTime or neverEvict.",
+	}, []string{"profile", "rule"})
 	register = sync.OnceFunc(func() {
-		legacyregistry.MustRegister(decisions, latency, nodes, agreement, betterThanSample, heldBack, heldBackPods)
+		legacyregistry.MustRegister(decisions, latency, nodes, agreement, betterThanSample, heldBack, heldBackPods,
+			oldestHeldBack, evictions, roomTaken, shadowDecisions, shadowSpared)
 	})
 )
 
@@ -52,9 +74,50 @@ const subsystem = "preemption_plugin"
 // observer counts the decisions of one profile.
 type observer struct{ profile string }
 
+// newObserver creates every series, since a rate cannot show a counter's first increase otherwise.
 func newObserver(profile string) observer {
 	register()
+	for _, outcome := range []decide.Outcome{decide.Left, decide.Preempts, decide.Unhelpful, decide.Ineligible} {
+		decisions.WithLabelValues(profile, outcome.String())
+	}
+	for _, phase := range []string{"following", "deciding", "checking"} {
+		latency.WithLabelValues(profile, phase)
+	}
+	for _, result := range []decide.Agreement{decide.Agreed, decide.Refused, decide.Differs, decide.Worse} {
+		agreement.WithLabelValues(profile, result.String())
+	}
+	for rule := decide.RuleBudgets; rule <= decide.RuleBackoff; rule++ {
+		heldBack.WithLabelValues(profile, rule.String())
+	}
+	for rule := decide.RuleBudgets; rule <= decide.RuleNeverEvict; rule++ {
+		shadowSpared.WithLabelValues(profile, rule.String())
+	}
+	for _, result := range []decide.EvictionResult{decide.EvictionDone, decide.EvictionRefused, decide.EvictionFailed} {
+		evictions.WithLabelValues(profile, string(result))
+	}
+	for _, result := range []decide.ShadowResult{decide.ShadowSame, decide.ShadowOtherVictims, decide.ShadowHeldBack, decide.ShadowUnknown} {
+		shadowDecisions.WithLabelValues(profile, string(result))
+	}
+	nodes.WithLabelValues(profile)
+	betterThanSample.WithLabelValues(profile)
+	heldBackPods.WithLabelValues(profile)
+	oldestHeldBack.WithLabelValues(profile)
+	roomTaken.WithLabelValues(profile)
 	return observer{profile}
+}
+
+func (o observer) reports() decide.Reports {
+	return decide.Reports{
+		OldestHeldBack: func(age time.Duration) { oldestHeldBack.WithLabelValues(o.profile).Set(age.Seconds()) },
+		Eviction:       func(result decide.EvictionResult) { evictions.WithLabelValues(o.profile, string(result)).Inc() },
+		RoomTaken:      func() { roomTaken.WithLabelValues(o.profile).Inc() },
+		Shadow: func(r decide.ShadowReport) {
+			shadowDecisions.WithLabelValues(o.profile, string(r.Result)).Inc()
+			for rule, pods := range r.Spared {
+				shadowSpared.WithLabelValues(o.profile, rule.String()).Add(float64(pods))
+			}
+		},
+	}
 }
 
 func (o observer) heldBack(pods int) { heldBackPods.WithLabelValues(o.profile).Set(float64(pods)) }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/component-base/metrics/legacyregistry"
+	"k8s.io/component-base/metrics/testutil"
 
+	"example.com/preemption/internal/testkit/controlplane"
 	"example.com/preemption/scheduler/decide"
 )
 
@@ -21,6 +23,20 @@ func TestMetrics(t *testing.T) {
 	o.observe(decide.Decision{Outcome: decide.Preempts, Nodes: 7, Following: time.Millisecond, Deciding: time.Millisecond, Checking: time.Millisecond, BetterThanSample: true})
 	o.observe(decide.Decision{Outcome: decide.Preempts, Nodes: 7, Agreement: decide.Differs})
 
+	got := slices.DeleteFunc(series(t, o.profile), func(s string) bool { return strings.HasSuffix(s, " 0") })
+	want := []string{
+		"agreement_total agreed 2", "agreement_total differs 1", "better_than_sample_total 1",
+		"decision_duration_seconds checking 2", "decision_duration_seconds deciding 3", "decision_duration_seconds following 3",
+		"decisions_total left 1", "decisions_total preempts 2", "decisions_total unhelpful 1",
+		"held_back_pods 4", "held_back_total budgets 1", "held_back_total minRunTime 1", "nodes_evaluated 3",
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("(- want, + got):\n%s", d)
+	}
+}
+
+// series returns the name, labels and value of each series of a profile.
+func series(t *testing.T, profile string) []string {
 	families, err := legacyregistry.DefaultGatherer.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +47,7 @@ func TestMetrics(t *testing.T) {
 			name := strings.TrimPrefix(f.GetName(), subsystem+"_")
 			mine := false
 			for _, l := range m.Label {
-				if mine = mine || l.GetValue() == o.profile; l.GetName() != "profile" {
+				if mine = mine || l.GetValue() == profile; l.GetName() != "profile" {
 					name += " " + l.GetValue()
 				}
 			}
@@ -41,13 +57,33 @@ func TestMetrics(t *testing.T) {
 		}
 	}
 	slices.Sort(got)
-	want := []string{
-		"agreement_total agreed 2", "agreement_total differs 1", "better_than_sample_total 1",
-		"decision_duration_seconds checking 2", "decision_duration_seconds deciding 3", "decision_duration_seconds following 3",
-		"decisions_total left 1", "decisions_total preempts 2", "decisions_total unhelpful 1",
-		"held_back_pods 4", "held_back_total budgets 1", "held_back_total minRunTime 1", "nodes_evaluated 3",
+	return got
+}
+
+func TestMetricsStartAtZero(t *testing.T) {
+	got := series(t, newObserver("idle").profile)
+	for _, want := range []string{"agreement_total worse", "decisions_total left", "evictions_total failed", "held_back_oldest_seconds", "held_back_pods",
+		"held_back_total backoff", "room_taken_total", "shadow_decisions_total held_back", "shadow_spared_total budgets", "nodes_evaluated"} {
+		if !slices.Contains(got, want+" 0") {
+			t.Errorf("no series %s at zero in %q", want, got)
+		}
 	}
-	if d := cmp.Diff(want, got); d != "" {
-		t.Errorf("(- want, + got):\n%s", d)
+}
+
+func TestAgeOfTheOldestHeldBackPod(t *testing.T) {
+	s := guarded()
+	s.nodes, s.pods = s.nodes[:2], s.pods[:2]
+	b := newPolicyBench(t, s)
+	await := func(what string, done func(seconds float64) bool) {
+		controlplane.Await(t, time.Minute, what, func() bool {
+			seconds, err := testutil.GetGaugeMetricValue(oldestHeldBack.WithLabelValues("test"))
+			return err == nil && done(seconds)
+		})
 	}
+	await("the age to grow across attempts", func(seconds float64) bool {
+		b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+		return seconds > 1
+	})
+	b.fatal(b.pods.Delete(urgent("a")))
+	await("the age to be zero", func(seconds float64) bool { return seconds == 0 })
 }

@@ -116,7 +116,8 @@ func newPlugin(ctx context.Context, name string, args *Args, handle fwk.Handle, 
 		return p.Accept
 	}
 	policy.Orders = func() []preemption.Order { return p.Orders }
-	policy.HeldBack = newObserver(handle.ProfileName()).heldBack
+	o := newObserver(handle.ProfileName())
+	policy.HeldBack, policy.Reports = o.heldBack, o.reports()
 	return p, p.decider.Enforce(ctx, policy)
 }
 

@@ -54,6 +54,7 @@ type bench struct {
 	logger    klog.Logger
 	client    *fake.Clientset
 	activated activator
+	result    *fwk.PostFilterResult // of the last postFilter
 }
 
 // activator receives the names of the pods that are sent back to the queue.
@@ -204,6 +205,7 @@ func (b *bench) postFilter(pod *v1.Pod) (node string, status *fwk.Status, unsche
 		statuses.Set(info.Node().Name, status)
 	}
 	result, status := b.framework.RunPostFilterPlugins(ctx, state, pod, statuses)
+	b.result = result
 	if status.IsSuccess() {
 		node = result.NominatedNodeName
 	}

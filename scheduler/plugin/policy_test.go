@@ -44,14 +44,33 @@ func newPolicyBench(t *testing.T, s setup) *policyBench {
 		b.fatal(b.pods.Add(p))
 		b.fatal(b.client.Tracker().Add(p))
 	}
+	b.answerEvictions(nil)
+	b.client.PrependReactor("list", "poddisruptionbudgets", func(clienttesting.Action) (bool, runtime.Object, error) {
+		list := &policyv1.PodDisruptionBudgetList{}
+		for _, pdb := range b.pdbs.List() {
+			list.Items = append(list.Items, *pdb.(*policyv1.PodDisruptionBudget))
+		}
+		return true, list, nil
+	})
 	return b
 }
 
-// deleted returns the pods whose deletion was requested since the last call.
+// removed returns the pod that a request deletes or evicts, or "".
+func removed(action clienttesting.Action) string {
+	switch {
+	case action.GetVerb() == "delete":
+		return action.(clienttesting.DeleteAction).GetName()
+	case action.GetSubresource() == "eviction":
+		return action.(clienttesting.CreateAction).GetObject().(*policyv1.Eviction).Name
+	}
+	return ""
+}
+
+// deleted returns the pods whose deletion or eviction was requested since the last call.
 func (b *policyBench) deleted() (names []string) {
 	for _, action := range b.client.Actions() {
-		if d, ok := action.(clienttesting.DeleteAction); ok && action.GetVerb() == "delete" {
-			names = append(names, d.GetName())
+		if name := removed(action); name != "" {
+			names = append(names, name)
 		}
 	}
 	b.client.ClearActions()
@@ -206,7 +225,7 @@ func TestRules(t *testing.T) {
 		s.args.Budgets, s.args.NeverEvict, s.budgets = "", selecting("web"), nil
 		b := newPolicyBench(t, s)
 		b.wantEvicts(urgent("a"), "n3", "batch")
-		b.wantHeld(urgent("b"), decide.RuleNeverEvict, "2 Victims are protected by neverEvict app=web")
+		b.wantHeld(urgent("b"), decide.RuleNeverEvict, "2 Victims are protected by neverEvict")
 
 		s.args.NeverEvict, s.args.MinRunTime = nil, "1h"
 		s.pods[0].Status.StartTime.Time, s.pods[1].Status.StartTime.Time = time.Now(), time.Now()
@@ -350,7 +369,7 @@ func TestFailedEvictionNoLongerCounts(t *testing.T) {
 			s.budgets[0], s.features.EnableAsyncPreemption = pdb("web", 2, 1), async
 			b := newPolicyBench(t, s)
 			var failed atomic.Bool
-			b.client.PrependReactor("delete", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
+			b.client.PrependReactor("create", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 				return !failed.Swap(true), nil, errors.New("injected")
 			})
 			b.fatal(errors.Join(b.pods.Add(urgent("a")), b.pods.Add(urgent("b"))))
@@ -473,7 +492,7 @@ func TestPreemptingGroupKeepsThePolicy(t *testing.T) {
 		{Args{}, 0, []string{"web-1", "web-2", "batch"}, "no node"},
 		{Args{Budgets: BudgetsRespected}, 0, []string{"batch"}, byWeb},
 		{Args{Budgets: BudgetsRespected}, 1, []string{"web-1", "batch"}, byWeb},
-		{Args{NeverEvict: selecting("web")}, 2, []string{"batch"}, "neverEvict app=web"},
+		{Args{NeverEvict: selecting("web")}, 2, []string{"batch"}, "by neverEvict."},
 	} {
 		s := guarded()
 		s.args, s.budgets[0], s.features.EnableGenericWorkload = c.args, pdb("web", 2, c.allowed), true

@@ -147,6 +147,9 @@ func TestProductionPods(t *testing.T) {
 			if found != foundUpstream {
 				t.Errorf("%s: plugin finds a node: %v, DefaultPreemption: %v", c.name, found, foundUpstream)
 			}
+			if x.decisions[0].Pod == p {
+				fmt.Printf("production %-28s plugin %12v  DefaultPreemption %12v\n", "first call", a, b)
+			}
 			ours, theirs = append(ours, a), append(theirs, b)
 		}
 		slices.Sort(ours)

@@ -50,7 +50,7 @@ type cluster struct {
 	t          *testing.T
 	client     kubernetes.Interface
 	kubeconfig string // the schedulers'
-	// onDelete, if set, handles the schedulers' deletions of pods.
+	// onDelete, if set, handles the schedulers' deletions and evictions of pods.
 	onDelete atomic.Pointer[func(w http.ResponseWriter, forward func(http.ResponseWriter))]
 }
 
@@ -75,7 +75,7 @@ func startCluster(t *testing.T) *cluster {
 	proxy := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) },
 		Transport: transport, FlushInterval: -1, ErrorLog: log.New(io.Discard, "", 0)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if handle := c.onDelete.Load(); handle != nil && r.Method == http.MethodDelete && strings.Contains(r.URL.Path, "/pods/") {
+		if handle := c.onDelete.Load(); handle != nil && removesPod(r) {
 			(*handle)(w, func(w http.ResponseWriter) { proxy.ServeHTTP(w, r) })
 			return
 		}
@@ -84,6 +84,10 @@ func startCluster(t *testing.T) *cluster {
 	t.Cleanup(server.Close)
 	c.kubeconfig = c.WriteFile(t, kubeconfigFor(server.URL))
 	return c
+}
+
+func removesPod(r *http.Request) bool {
+	return r.Method == http.MethodDelete && strings.Contains(r.URL.Path, "/pods/") || strings.HasSuffix(r.URL.Path, "/eviction")
 }
 
 func kubeconfigFor(server string) string {

@@ -32,6 +32,29 @@ subjects:
   name: preemption-scheduler
   namespace: kube-system
 ---
+# With budgets: Respected, victims under a PDB go through the Eviction API.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: preemption-scheduler-eviction
+rules:
+- apiGroups: [""]
+  resources: [pods/eviction]
+  verbs: [create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: preemption-scheduler-eviction
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: preemption-scheduler-eviction
+subjects:
+- kind: ServiceAccount
+  name: preemption-scheduler
+  namespace: kube-system
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"example.com/preemption/kube/stable"
+)
+
+// before runs a change once, while the scheduler's first request to remove a pod is on its way.
+func (c *cluster) before(change func() error) {
+	t := c.t
+	var once sync.Once
+	c.onDelete.Store(new(func(w http.ResponseWriter, forward func(http.ResponseWriter)) {
+		once.Do(func() {
+			if err := change(); err != nil {
+				t.Error(err)
+			}
+		})
+		forward(w)
+	}))
+}
+
+func (c *cluster) label(pod, labels string) error {
+	_, err := c.client.CoreV1().Pods(namespace).Patch(c.t.Context(), pod, types.MergePatchType, []byte(`{"metadata": {"labels": `+labels+`}}`), metav1.PatchOptions{})
+	return err
+}
+
+// awaitPreempted waits for a terminating pod with preemption's condition and event.
+func (c *cluster) awaitPreempted(name string) {
+	c.t.Helper()
+	c.await(name+" to be preempted", func() bool {
+		return len(c.names(name, func(p v1.Pod) bool { return p.DeletionTimestamp != nil && stable.Preempted(&p) })) > 0
+	})
+	c.awaitEvent(name, "Preempted by pod ")
+}
+
+// The scheduler has the shipped roles, and in the end those without pods/eviction.
+func TestEvictions(t *testing.T) {
+	c := startCluster(t)
+	c.StartControllers(t, "disruption")
+	config := sample(t, append(slices.Clone(respected), "# neverEvict", "neverEvict", "leaderElect: true", "leaderElect: false")...)
+	const warning = "Allow the scheduler to create pods/eviction"
+	// A pod of web can be preempted; the other runs where the preemptor does not fit.
+	twoOfWeb := func(prefix string) {
+		c.node("large", 2)
+		c.node("small", 1)
+		c.pod(podSpec{name: prefix + "-victim", node: "large", priority: 10, cpu: 1, labels: web})
+		c.pod(podSpec{name: "batch", node: "large", priority: 20, cpu: 1})
+		c.pod(podSpec{name: prefix + "-spare", node: "small", priority: 10, cpu: 1, labels: web})
+		c.pdb("web", web, 2, 1)
+	}
+	large := podSpec{name: "urgent", priority: 100, cpu: 2}
+
+	t.Run("a drain is faster", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("web")
+		c.before(func() error {
+			return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "web-spare"}})
+		})
+		c.pod(large)
+		scheduler := c.start("", config)
+		c.awaitHeld("urgent", "1 "+protected)
+		c.wantRunning("web-victim", 1)
+		c.wantRunning("batch", 1)
+
+		c.pod(podSpec{name: "web-new", node: "small", priority: 10, labels: web})
+		c.awaitPreempted("web-victim")
+		c.awaitRunning("urgent", 1)
+		if out := scheduler.Output(); strings.Contains(out, "forbidden") || !strings.Contains(out, "The preemptor backs off") {
+			t.Error("want a back-off, and no missing permission")
+		}
+	})
+
+	// The Eviction API charges the PDB and then finds the conflict.
+	t.Run("the victim changes", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("changed")
+		c.before(func() error { return c.label("changed-victim", `{"other": "label"}`) })
+		c.pod(large)
+		c.start("", config)
+		c.awaitPreempted("changed-victim")
+	})
+
+	t.Run("the label comes and goes", func(t *testing.T) {
+		c.in(t).node("n", 1)
+		c.pod(podSpec{name: "kept", node: "n", priority: 10, cpu: 1})
+		c.before(func() error { return c.label("kept", `{"example.com/never-evict": "true"}`) })
+		c.urgent("urgent")
+		c.start("", config)
+		c.awaitHeld("urgent", "1 Victims are protected by neverEvict.")
+		if len(c.names("kept", func(p v1.Pod) bool { return running(p) && !stable.Preempted(&p) })) != 1 {
+			t.Fatal("the protected pod is deleted, or keeps preemption's condition")
+		}
+		c.check(c.label("kept", "null"))
+		c.awaitPreempted("kept")
+	})
+
+	t.Run("without pods/eviction", func(t *testing.T) {
+		c.in(t).Kubectl(t, "", "delete", "clusterrolebinding", "preemption-scheduler-eviction")
+		for i := range 3 {
+			c.node(fmt.Sprint("n", i), 1)
+			c.pod(podSpec{name: fmt.Sprint("old-", i), node: fmt.Sprint("n", i), priority: 10, cpu: 1, labels: web})
+			c.urgent(fmt.Sprint("urgent-", i))
+		}
+		c.pdb("web", web, 3, 1)
+		scheduler := c.start("", config)
+		c.awaitRunning("urgent", 2)
+		c.awaitHeld("urgent", protected)
+		c.wantRunning("old", 1)
+		if n := strings.Count(scheduler.Output(), warning); n != 1 {
+			t.Errorf("%d warnings, want one", n)
+		}
+	})
+}

@@ -1,0 +1,78 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"example.com/preemption"
+	"example.com/preemption/kube/stable/ledger"
+)
+
+// A hold says what protects victims, and so what has to change.
+type hold struct {
+	rules   sets.Set[Rule]
+	budgets sets.Set[*ledger.Budget] // those that are exceeded
+	watched sets.Set[*ledger.Budget] // those whose change may allow other victims
+	until   time.Time                // when the first run time, or the back-off, is over
+}
+
+func (h *hold) add(rule Rule, until time.Time, budgets ...*ledger.Budget) {
+	if h.rules == nil {
+		h.rules, h.budgets, h.watched = sets.New[Rule](), sets.New[*ledger.Budget](), sets.New[*ledger.Budget]()
+	}
+	h.rules.Insert(rule)
+	h.budgets.Insert(budgets...)
+	h.watched.Insert(budgets...)
+	if !until.IsZero() && (h.until.IsZero() || until.Before(h.until)) {
+		h.until = until
+	}
+}
+
+func heldByBudgets(exceeded ...*ledger.Budget) (h hold) {
+	h.add(RuleBudgets, time.Time{}, exceeded...)
+	return h
+}
+
+// reasons returns the reasons for the preemptor's event. Whoever can read that learns nothing of
+// other namespaces, nor which label would protect their own pods.
+func (g *guard) reasons(h hold) (reasons []string) {
+	for b := range h.budgets {
+		if b.Name().Namespace == g.namespace {
+			reasons = append(reasons, preemption.ReasonProtectedBy+b.Name().String())
+		} else {
+			reasons = append(reasons, "Victims are protected by a disruption budget in another namespace")
+		}
+	}
+	if h.rules.Has(RuleMinRunTime) {
+		reasons = append(reasons, "Victims are protected by minRunTime "+g.d.policy.MinRunTime.String())
+	}
+	if h.rules.Has(RuleNeverEvict) {
+		reasons = append(reasons, "Victims are protected by neverEvict")
+	}
+	slices.Sort(reasons)
+	return slices.Compact(reasons)
+}
+
+// maxLogged keeps a log line short where thousands of PDBs are in the way.
+const maxLogged = 20
+
+// describe says all about a hold, for the log.
+func (d *Decider) describe(h hold) string {
+	var pdbs, parts []string
+	for b := range h.budgets {
+		pdbs = append(pdbs, b.Name().String())
+	}
+	slices.Sort(pdbs)
+	if more := len(pdbs) - maxLogged; more > 0 {
+		pdbs = append(pdbs[:maxLogged], fmt.Sprintf("and %d more", more))
+	}
+	details := map[Rule]string{RuleBudgets: strings.Join(pdbs, " "), RuleMinRunTime: d.policy.MinRunTime.String(), RuleNeverEvict: fmt.Sprint(d.policy.NeverEvict)}
+	for _, rule := range sets.List(h.rules) {
+		parts = append(parts, strings.TrimSpace(rule.String()+" "+details[rule]))
+	}
+	return strings.Join(parts, "; ")
+}

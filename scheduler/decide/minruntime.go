@@ -1,0 +1,33 @@
+package decide
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
+
+// maxWaitNodes bounds the dry runs of nodeToWaitOn, at the size of kube-scheduler's smallest sample.
+const maxWaitNodes = 100
+
+// nodeToWaitOn returns a node on which only minRunTime keeps the pod from preempting, or "". The pod
+// is nominated to it. Otherwise lower pods would take the room that frees up there, each with a new
+// run time, for ever.
+func (a *attempt) nodeToWaitOn() string {
+	ends := a.guard.runTimeEnds
+	if len(ends) == 0 || a.pod.Spec.NodeName != "" {
+		return ""
+	}
+	// The pod keeps the room that it has gathered. Else it waits where the run times end first.
+	nodes := slices.SortedFunc(maps.Keys(ends), func(x, y string) int { return cmp.Or(ends[x].Compare(ends[y]), cmp.Compare(x, y)) })
+	if i := slices.Index(nodes, a.pod.Status.NominatedNodeName); i > 0 {
+		nodes[0], nodes[i] = nodes[i], nodes[0]
+	}
+	later := a.guard.again()
+	later.ignoresRunTime = true
+	for _, name := range nodes[:min(len(nodes), maxWaitNodes)] {
+		if a.dryRunOn(name, later).IsSuccess() {
+			return name
+		}
+	}
+	return ""
+}

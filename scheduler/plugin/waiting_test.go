@@ -1,0 +1,80 @@
+package plugin
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	schedulercache "k8s.io/kubernetes/pkg/scheduler/backend/cache"
+
+	"example.com/preemption/scheduler/decide"
+)
+
+func TestNotWokenByAPDBThatAllowsNoMore(t *testing.T) {
+	s := guarded()
+	s.nodes, s.pods = s.nodes[:2], s.pods[:2]
+	b := newPolicyBench(t, s)
+	b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+	flapped := pdb("web", 2, 0)
+	flapped.Status.CurrentHealthy = 1
+	b.fatal(b.pdbs.Update(flapped))
+	select {
+	case <-b.activated:
+		t.Fatal("activated although the PDB allows nothing")
+	case <-time.After(1100 * time.Millisecond):
+	}
+}
+
+func TestWokenWhenTheVictimsHaveVanished(t *testing.T) {
+	for _, args := range []Args{{}, {Budgets: BudgetsRespected}} {
+		s := best()
+		s.args, s.features.EnableAsyncPreemption = args, true
+		b := newPolicyBench(t, s)
+		b.fatal(b.client.Tracker().Delete(v1.SchemeGroupVersion.WithResource("pods"), "default", "p1"))
+		b.schedule(urgent("a"))
+		b.fatal(b.pods.Delete(s.pods[0]))
+		b.wantActivated("a")
+	}
+}
+
+// n1 would also need a PDB to recover, so the pod waits on n2, although that takes longer.
+func TestNominatedWhileItWaitsForMinRunTime(t *testing.T) {
+	eachPath(t, func(t *testing.T, s setup) {
+		s.args.MinRunTime = "1h"
+		s.pods[1], s.pods[2] = pod("young", "n2", 10, 2000, 0), pod("younger", "n3", 10, 2000, 0)
+		for i, p := range s.pods[:3] {
+			p.Status.StartTime.Time = time.Now().Add(time.Duration(i-3) * time.Minute)
+		}
+		for _, c := range []struct{ nominated, want string }{{"", "n2"}, {"n1", "n2"}, {"n3", "n3"}} {
+			b, a := newPolicyBench(t, s), urgent("a")
+			a.Status.NominatedNodeName = c.nominated
+			b.wantHeld(a, decide.RuleMinRunTime, "minRunTime")
+			if got := b.result.NominatedNodeName; got != c.want {
+				t.Errorf("nominated to %q before: now to %q, want %s", c.nominated, got, c.want)
+			}
+		}
+	})
+}
+
+func TestBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
+	for scheduler, backsOff := range map[string]bool{"other": true, "": false} {
+		s := best()
+		b := newPolicyBench(t, s)
+		b.wantEvicts(urgent("a"), "n1", "p1")
+
+		refill := pod("refill", "n1", 10, 2000, 1)
+		refill.Spec.SchedulerName = scheduler
+		b.fatal(b.pods.Add(refill))
+		b.fatal(b.client.Tracker().Add(refill))
+		*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill, s.pods[1]}, s.nodes)
+		if !backsOff {
+			b.wantEvicts(urgent("a"), "n1", "refill")
+			continue
+		}
+		b.wantHeld(urgent("a"), decide.RuleBackoff, "backing off for 10s because a pod of scheduler other has taken the room that was made on node n1")
+		if _, status := b.schedule(urgent("a")); !strings.Contains(status.Message(), "for 10s") {
+			t.Errorf("%v: a second attempt has changed the back-off", status)
+		}
+	}
+}
