@@ -29,6 +29,7 @@ jobs:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
+      - run: sudo apt-get update # .ci/overlays downloads promtool without root
       - run: .ci/run
         env:
           REQUIRE_VULNDB: "1"
