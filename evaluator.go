@@ -40,8 +40,12 @@ type Evaluator struct {
 	// AnyPriority lets Eligible alone say who may be evicted, in place of "a strictly lower
 	// priority"; without an Eligible it is an error. A system-critical victim, of priority
 	// 2,000,000,000 or more, still needs a higher one. The preemptor keeps its own priority against
-	// nominated pods, and waits for the terminating pods that Eligible accepts. Priority no longer
-	// keeps a victim from evicting its preemptor in turn: Eligible has to.
+	// nominated pods, and waits for the terminating pods that Eligible accepts.
+	//
+	// Avoiding cycles is then the caller's job. Eligible has to keep a victim from evicting its
+	// preemptor in turn. And a nomination does not hold against a higher priority, so such a
+	// victim's replacement can take the freed capacity: keep it pending, or use queues, whose
+	// nominations hold against other queues.
 	AnyPriority bool
 	// Accept may refuse the whole set of victims that a node would be cleared of,
 	// which rules the node out with the status that it returns. It is a veto: no
