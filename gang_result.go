@@ -179,7 +179,7 @@ type gangPlan struct {
 	reasons    []string
 	victims    []*Victim
 	violations int
-	cost       *planCost // in a cluster with tenants, of a plan that starts
+	cost       *score.Plan // in a cluster with tenants, of a plan that starts
 	borrowings []Borrowing
 	exact      bool
 	given      bool   // what a given placement costs
@@ -283,7 +283,7 @@ func (p *gangPlan) better(o *gangPlan) bool {
 		return a > b
 	}
 	if p.cost != nil && o.cost != nil {
-		return p.cost.compare(*o.cost) < 0
+		return p.cost.Compare(*o.cost) < 0
 	}
 	a, b := p.score(), o.score()
 	return best.Compare(planOrder, &a, &b) < 0

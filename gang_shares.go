@@ -147,11 +147,11 @@ func (s *gangSearch) leastSum(top int64) int64 {
 				list = list[:0]
 				for _, x := range g.items {
 					if missing > 0 && x.Amounts[d] > 0 {
-						list = append(list, offer{planCost{top: math.MinInt32, sum: x.Cost.Sum}, x.Amounts[d]})
+						list = append(list, offer{score.Plan{Top: math.MinInt32, Sum: x.Cost.Sum}, x.Amounts[d]})
 					}
 				}
 				least, _ := list.least(max(missing, 1))
-				sum = max(sum, least.sum)
+				sum = max(sum, least.Sum)
 			}
 			options[i] = append(options[i], cover.Option{Count: k, Cost: cover.Cost{Sum: sum + g.cost.Sum}})
 		}

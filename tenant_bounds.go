@@ -13,7 +13,7 @@ import (
 
 // An offer is an amount that one eviction frees, and its cost.
 type offer struct {
-	cost   planCost
+	cost   score.Plan
 	amount int64
 }
 
@@ -28,7 +28,7 @@ func (list offers) enough(missing int64) bool {
 
 // least bounds the cost of any of the offers that cover what is missing, which is more than zero:
 // each criterion by itself, and the start given that top. It reorders the list.
-func (list offers) least(missing int64) (cost planCost, possible bool) {
+func (list offers) least(missing int64) (cost score.Plan, possible bool) {
 	if !list.enough(missing) {
 		return cost, false
 	}
@@ -42,60 +42,44 @@ func (list offers) least(missing int64) (cost planCost, possible bool) {
 
 	// One of them is the offer that completes the cheapest, or a dearer one.
 	slices.SortFunc(list, func(a, b offer) int {
-		return cmp.Or(cmp.Compare(a.cost.top, b.cost.top), cmp.Compare(b.cost.start, a.cost.start))
+		return cmp.Or(cmp.Compare(a.cost.Top, b.cost.Top), cmp.Compare(b.cost.Start, a.cost.Start))
 	})
 	foreign := missing
 	for i, left := 0, missing; i < len(list); i++ {
 		if left > 0 {
-			cost.top, cost.start = list[i].cost.top, list[i].cost.start
+			cost.Top, cost.Start = list[i].cost.Top, list[i].cost.Start
 			left -= list[i].amount
 		}
-		if list[i].cost.own == 0 && foreign > 0 {
+		if list[i].cost.Own == 0 && foreign > 0 {
 			foreign -= list[i].amount
 		}
 	}
 	if foreign > 0 {
-		cost.own = 1
+		cost.Own = 1
 	}
 
-	slices.SortFunc(list, func(a, b offer) int { return cmp.Compare(a.cost.sum, b.cost.sum) })
-	fewest := slices.MinFunc(list, func(a, b offer) int { return cmp.Compare(a.cost.pods, b.cost.pods) }).cost.pods
+	slices.SortFunc(list, func(a, b offer) int { return cmp.Compare(a.cost.Sum, b.cost.Sum) })
+	fewest := slices.MinFunc(list, func(a, b offer) int { return cmp.Compare(a.cost.Pods, b.cost.Pods) }).cost.Pods
 	for _, o := range list[:n-1] {
-		cost.sum += o.cost.sum
+		cost.Sum += o.cost.Sum
 	}
-	cost.sum += max(list[n-1].cost.sum, score.Weight(int32(cost.top)))
-	cost.pods = int64(n) * fewest
+	cost.Sum += max(list[n-1].cost.Sum, score.Weight(int32(cost.Top)))
+	cost.Pods = int64(n) * fewest
 
-	if slices.ContainsFunc(list, func(o offer) bool { return o.cost.cost != score.Total{} }) {
-		slices.SortFunc(list, func(a, b offer) int { return a.cost.cost.Compare(b.cost.cost) })
+	if slices.ContainsFunc(list, func(o offer) bool { return o.cost.Cost != score.Total{} }) {
+		slices.SortFunc(list, func(a, b offer) int { return a.cost.Cost.Compare(b.cost.Cost) })
 		for _, o := range list[:n] {
-			cost.cost = cost.cost.Plus(o.cost.cost)
+			cost.Cost = cost.Cost.Plus(o.cost.Cost)
 		}
 	}
 	return cost, true
 }
 
-// atLeast combines two bounds on one plan.
-func (c planCost) atLeast(o planCost) planCost {
-	both := c.plus(o)
-	both.violations, both.sum, both.pods = max(c.violations, o.violations), max(c.sum, o.sum), max(c.pods, o.pods)
-	both.cost = c.cost
-	if o.cost.Compare(c.cost) > 0 {
-		both.cost = o.cost
-	}
-	return both
-}
-
-// unreachable is the bound where there is no plan.
-var unreachable = planCost{violations: math.MaxInt64 / 2}
-
-func (c planCost) reachable() bool { return c.violations < unreachable.violations }
-
 // nodeBounds bounds what it costs to place a member on each node, beside the plan so far. It reads
 // the engine's rows, and leaves out filters, nominated pods, Eligible and PDBs, which only add to
 // the cost.
 type nodeBounds struct {
-	*tenancy
+	tenancy *tenancy
 	demands []columnar.Demand
 	changed map[int][]int64 // by node and demand: what the plan's members take and its victims free
 	gone    map[int32]bool  // the pods of the plan's victims
@@ -105,8 +89,8 @@ type nodeBounds struct {
 
 	// What victims cost at least that free quota: for the rules that the plan breaks now, for rule 7,
 	// and for the easiest claim that is not met. The last two are found when first needed.
-	unmetCost           planCost
-	stayCost, claimCost *planCost
+	unmetCost           score.Plan
+	stayCost, claimCost *score.Plan
 
 	// Of the node in turn.
 	items   []boundItem
@@ -116,7 +100,7 @@ type nodeBounds struct {
 }
 
 type boundItem struct {
-	cost     planCost
+	cost     score.Plan
 	access   access
 	exempt   bool // from rule 7
 	borrower int  // the queue whose excess limits how much of such items goes, none if nothing does
@@ -126,7 +110,7 @@ type boundItem struct {
 // on their nodes so far.
 func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node) *nodeBounds {
 	c := t.cluster
-	b := &nodeBounds{tenancy: t, top: math.MaxInt64, changed: make(map[int][]int64), gone: make(map[int32]bool), unmetCost: t.costToFix(t.unmet(), accessIfClaims)}
+	b := &nodeBounds{tenancy: t, top: math.MaxInt64, changed: make(map[int][]int64), gone: make(map[int32]bool), unmetCost: t.costToFix(t.plan.unmet(), accessIfClaims)}
 	if resources {
 		b.demands, _, _ = c.engine.demandsOf(m, nil, nil)
 	}
@@ -145,7 +129,7 @@ func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node
 			change(others[i], n, -1)
 		}
 	}
-	for _, e := range t.evictions {
+	for _, e := range t.plan.evictions {
 		for k, id := range e.pods {
 			b.gone[id] = true
 			change(e.victim.Pods[k], e.victim.Nodes[k], +1)
@@ -156,17 +140,17 @@ func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node
 
 func (b *nodeBounds) findLent() {
 	b.onlyAsked, b.lent = none, none
-	for r := range b.requested {
-		if b.asked(r) && b.onlyAsked != none {
+	for r := range b.tenancy.plan.requested {
+		if b.tenancy.plan.asked(r) && b.onlyAsked != none {
 			b.onlyAsked = none
 			return
-		} else if b.asked(r) {
+		} else if b.tenancy.plan.asked(r) {
 			b.onlyAsked = r
 		}
 	}
 	if b.onlyAsked != none {
-		name := b.after.Resources()[b.onlyAsked]
-		b.lent = slices.IndexFunc(b.demands, func(d columnar.Demand) bool { return b.cluster.engine.names[d.Dim] == name })
+		name := b.tenancy.plan.after.Resources()[b.onlyAsked]
+		b.lent = slices.IndexFunc(b.demands, func(d columnar.Demand) bool { return b.tenancy.cluster.engine.names[d.Dim] == name })
 	}
 }
 
@@ -189,7 +173,7 @@ func (b *nodeBounds) borrowedEnough() bool {
 					total, largest = total+amount, max(largest, amount)
 				}
 			}
-			total = min(total, max(saturated(b.excess(q, b.onlyAsked)-1, largest), 0))
+			total = min(total, max(saturated(b.tenancy.plan.excess(q, b.onlyAsked)-1, largest), 0))
 		}
 		missing -= total
 	}
@@ -197,9 +181,9 @@ func (b *nodeBounds) borrowedEnough() bool {
 }
 
 // costToFix bounds the cost of the victims that fix a breach, of up to that access.
-func (t *tenancy) costToFix(b breach, most access) planCost {
+func (t *tenancy) costToFix(b breach, most access) score.Plan {
 	if !b.found() {
-		return noCost
+		return score.Free
 	}
 	var list offers
 	for _, e := range t.pool(b.queue) {
@@ -210,19 +194,19 @@ func (t *tenancy) costToFix(b breach, most access) planCost {
 	if cost, possible := list.least(max(b.excess, 1)); possible {
 		return cost
 	}
-	return unreachable
+	return score.Unreachable
 }
 
 // beat narrows the bounds to plans that may be as good as one of that cost.
-func (b *nodeBounds) beat(cost planCost) {
-	if cost.violations == 0 && (cost.own == 0 || b.after.Len() == 1) {
-		b.top = cost.top
+func (b *nodeBounds) beat(cost score.Plan) {
+	if cost.Violations == 0 && (cost.Own == 0 || b.tenancy.plan.after.Len() == 1) {
+		b.top = cost.Top
 	}
 }
 
 // read gathers the potential victims on a node.
 func (b *nodeBounds) read(node int) {
-	c, table := b.cluster, b.cluster.engine.table
+	c, table := b.tenancy.cluster, b.tenancy.cluster.engine.table
 	b.items, b.amounts = b.items[:0], b.amounts[:0]
 	from := 0
 	if len(c.unitOf) == 0 && b.top < math.MaxInt32 { // without groups a row is in the order of own priorities
@@ -231,7 +215,7 @@ func (b *nodeBounds) read(node int) {
 	i := from - 1
 	for ref, priority := range table.Ranks(node, from) {
 		i++
-		id, cost := ref, planCost{}
+		id, cost := ref, score.Plan{}
 		if ref < 0 {
 			u := c.engine.units[^ref]
 			if c.minimumOf(u) > 0 {
@@ -239,14 +223,14 @@ func (b *nodeBounds) read(node int) {
 				continue
 			}
 			x := &table.Unit(^ref).Cost
-			id, cost = u.members[0], planCost{top: x.Highest, sum: x.Sum, pods: x.Pods, start: x.Start}
+			id, cost = u.members[0], score.Plan{Top: x.Highest, Sum: x.Sum, Pods: x.Pods, Start: x.Start}
 		}
-		access := b.accessTo(id)
+		access := b.tenancy.accessTo(id)
 		if access == accessNone || priority >= b.ceilingFor(access) {
 			continue
 		}
 		if ref >= 0 {
-			cost = podCost(priority, table.Start(node, i))
+			cost = score.PlanOfPod(priority, table.Start(node, i))
 		}
 		if b.add(id, access, cost, ref >= 0) {
 			for _, d := range b.demands {
@@ -258,16 +242,16 @@ func (b *nodeBounds) read(node int) {
 
 // ceilingFor returns the priority that victims with that access have to be below, by rule 4.
 func (b *nodeBounds) ceilingFor(a access) int32 {
-	reclaims := a != accessOwn && b.standing == inQuota
-	return ceiling(b.priority, b.AnyPriority || reclaims)
+	reclaims := a != accessOwn && b.tenancy.plan.standing == inQuota
+	return ceiling(b.tenancy.priority, b.tenancy.evaluator.AnyPriority || reclaims)
 }
 
 // readElastic gathers the pods of an elastic group one by one, which costs no more than its end.
 func (b *nodeBounds) readElastic(u *groupUnit, node int) {
-	c := b.cluster
+	c := b.tenancy.cluster
 	for _, id := range u.members {
-		if access := b.accessTo(id); access != accessNone && c.slotOf(id).index == node {
-			if p := c.pods.at(id).pod; b.add(id, access, podCost(p.Priority, startOf(p.Start)), false) {
+		if access := b.tenancy.accessTo(id); access != accessNone && c.slotOf(id).index == node {
+			if p := c.pods.at(id).pod; b.add(id, access, score.PlanOfPod(p.Priority, startOf(p.Start)), false) {
 				for _, d := range b.demands {
 					b.amounts = append(b.amounts, c.engine.amount(p, d.Dim))
 				}
@@ -276,20 +260,16 @@ func (b *nodeBounds) readElastic(u *groupUnit, node int) {
 	}
 }
 
-func podCost(priority int32, start int64) planCost {
-	return planCost{top: int64(priority), sum: score.Weight(priority), pods: 1, start: start}
-}
-
-func (b *nodeBounds) add(id int32, access access, cost planCost, plain bool) bool {
-	if cost.top > b.top || len(b.gone) > 0 && b.gone[id] {
+func (b *nodeBounds) add(id int32, access access, cost score.Plan, plain bool) bool {
+	if cost.Top > b.top || len(b.gone) > 0 && b.gone[id] {
 		return false
 	}
 	if access == accessOwn {
-		cost.own = 1
+		cost.Own = 1
 	}
-	q, leaving := b.cluster.queueOf(id)
-	exempt := leaving || q != b.home
-	if !plain || leaving || access == accessOwn || b.standing == critical {
+	q, leaving := b.tenancy.cluster.queueOf(id)
+	exempt := leaving || q != b.tenancy.plan.home
+	if !plain || leaving || access == accessOwn || b.tenancy.plan.standing == critical {
 		q = none
 	}
 	b.items = append(b.items, boundItem{cost, access, exempt, q})
@@ -298,8 +278,8 @@ func (b *nodeBounds) add(id int32, access access, cost planCost, plain bool) boo
 
 // of returns the bound for so many members on the node that was read last: the least for a plan
 // that only reclaims, one that evicts in its own queue, and one that has to earn a claim.
-func (b *nodeBounds) of(node, members int) planCost {
-	table, changed := b.cluster.engine.table, b.changed[node]
+func (b *nodeBounds) of(node, members int) score.Plan {
+	table, changed := b.tenancy.cluster.engine.table, b.changed[node]
 	b.missing = b.missing[:0]
 	for j, d := range b.demands {
 		missing := saturated(int64(members)*d.Amount, -max(table.Free(node, d.Dim), -math.MaxInt64))
@@ -309,7 +289,7 @@ func (b *nodeBounds) of(node, members int) planCost {
 		b.missing = append(b.missing, missing)
 	}
 	if !b.borrowedEnough() {
-		return unreachable
+		return score.Unreachable
 	}
 	var has [accessNone]bool
 	exempt := false // some victim with accessOwn is, from rule 7
@@ -319,16 +299,16 @@ func (b *nodeBounds) of(node, members int) planCost {
 		exempt = exempt || x.access == accessOwn && x.exempt
 	}
 	least := b.upTo(accessReclaim)
-	if has[accessOwn] && !least.reachable() {
-		if least = b.upTo(accessOwn); least.reachable() && !exempt {
-			least = least.atLeast(b.costToStay())
+	if has[accessOwn] && !least.Reachable() {
+		if least = b.upTo(accessOwn); least.Reachable() && !exempt {
+			least = least.AtLeast(b.costToStay())
 		}
-	} else if has[accessOwn] && b.unmetCost.own > 0 { // its own victims then cost nothing extra
+	} else if has[accessOwn] && b.unmetCost.Own > 0 { // its own victims then cost nothing extra
 		least = b.upTo(accessOwn)
 	}
-	if least = least.atLeast(b.unmetCost); has[accessIfClaims] {
-		if cost := b.upTo(accessIfClaims).atLeast(b.unmetCost); cost.compare(least) < 0 {
-			if cost = cost.atLeast(b.costToClaim()); cost.compare(least) < 0 {
+	if least = least.AtLeast(b.unmetCost); has[accessIfClaims] {
+		if cost := b.upTo(accessIfClaims).AtLeast(b.unmetCost); cost.Compare(least) < 0 {
+			if cost = cost.AtLeast(b.costToClaim()); cost.Compare(least) < 0 {
 				least = cost
 			}
 		}
@@ -337,8 +317,8 @@ func (b *nodeBounds) of(node, members int) planCost {
 }
 
 // upTo bounds the cost of covering what is missing with the items of up to that access.
-func (b *nodeBounds) upTo(most access) planCost {
-	bound := noCost
+func (b *nodeBounds) upTo(most access) score.Plan {
+	bound := score.Free
 	for j, missing := range b.missing {
 		if missing <= 0 {
 			continue
@@ -351,16 +331,16 @@ func (b *nodeBounds) upTo(most access) planCost {
 		}
 		cost, possible := b.offered.least(missing)
 		if !possible {
-			return unreachable
+			return score.Unreachable
 		}
-		bound = bound.atLeast(cost)
+		bound = bound.AtLeast(cost)
 	}
 	return bound
 }
 
-func (b *nodeBounds) costToStay() planCost {
+func (b *nodeBounds) costToStay() score.Plan {
 	if b.stayCost == nil {
-		cost := b.costToFix(b.goesOver(), accessOwn)
+		cost := b.tenancy.costToFix(b.tenancy.plan.goesOver(), accessOwn)
 		b.stayCost = &cost
 	}
 	return *b.stayCost
@@ -368,19 +348,19 @@ func (b *nodeBounds) costToStay() planCost {
 
 // costToClaim bounds each criterion over the branches whose claim is not met. The lowest claim that a
 // plan earns needs victims for which no other has to be earned.
-func (b *nodeBounds) costToClaim() planCost {
+func (b *nodeBounds) costToClaim() score.Plan {
 	if b.claimCost != nil {
 		return *b.claimCost
 	}
-	least := unreachable
-	for q := b.home; q >= 0; q = b.after.Parent(q) {
-		if !slices.ContainsFunc(b.leaves, func(l leafView) bool { return l.access == accessIfClaims && l.branch == q }) {
+	least := score.Unreachable
+	for q := b.tenancy.plan.home; q >= 0; q = b.tenancy.plan.after.Parent(q) {
+		if !slices.ContainsFunc(b.tenancy.leaves, func(l leafView) bool { return l.access == accessIfClaims && l.branch == q }) {
 			continue
 		}
-		if cost := b.costToFix(b.claimOf(q), accessOwn); !least.reachable() {
+		if cost := b.tenancy.costToFix(b.tenancy.plan.claimOf(q), accessOwn); !least.Reachable() {
 			least = cost
-		} else if cost.reachable() {
-			least = planCost{own: min(least.own, cost.own), top: min(least.top, cost.top), sum: min(least.sum, cost.sum), pods: min(least.pods, cost.pods), start: score.Never}
+		} else if cost.Reachable() {
+			least = score.Plan{Own: min(least.Own, cost.Own), Top: min(least.Top, cost.Top), Sum: min(least.Sum, cost.Sum), Pods: min(least.Pods, cost.Pods), Start: score.Never}
 		}
 	}
 	b.claimCost = &least

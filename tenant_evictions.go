@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/score"
 )
 
 // tenancy is one preemptor's view of a cluster with tenants: the plan so far, and the evictions
 // that it may take. These are made when first asked for. One goroutine uses it.
 type tenancy struct {
-	tenantPlan
-	*Evaluator
+	plan      tenantPlan
+	evaluator *Evaluator
 	ctx       context.Context
 	cluster   *Cluster
 	preemptor *Pod  // for a gang, its first member
@@ -54,29 +55,29 @@ var noQueues, _ = quota.New(nil)
 // newTenancy begins a plan that places none of the members. Their own nominations are no use: they
 // are being placed anew.
 func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, members ...*Pod) *tenancy {
-	t := &tenancy{Evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority, small: c.small(),
+	t := &tenancy{evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority, small: c.small(),
 		ofPod: make(map[int32]*eviction), ofUnit: make(map[*groupUnit][]*eviction), under: make(map[int][]int32),
 		pools: make(map[int][]*eviction), reasons: make(map[breach]string)}
-	if t.before = quota.NewUsage(noQueues); len(c.queues.list) > 0 {
-		t.before = c.queues.usage.Clone()
+	if t.plan.before = quota.NewUsage(noQueues); len(c.queues.list) > 0 {
+		t.plan.before = c.queues.usage.Clone()
 	}
-	t.standing, t.nominated = c.standingOf(t.preemptor.Queue, priority), c.queues.nominated
-	t.home, _ = t.before.Find(t.preemptor.Queue)
+	t.plan.standing, t.plan.nominated = c.standingOf(t.preemptor.Queue, priority), c.queues.nominated
+	t.plan.home, _ = t.plan.before.Find(t.preemptor.Queue)
 	for _, m := range members {
 		if id := c.pods.find(m.Namespace, m.Name); id >= 0 && c.nominations[id] != "" && samePod(c.pods.at(id).pod, m) {
 			q, _ := c.queueOf(id)
-			t.before.Add(q, t.quotaOf(c.pods.at(id).pod), -1)
+			t.plan.before.Add(q, t.quotaOf(c.pods.at(id).pod), -1)
 		}
 	}
-	t.after, t.requested, t.leaves = t.before.Clone(), t.quotaOf(), make([]leafView, t.before.Len())
+	t.plan.after, t.plan.requested, t.leaves = t.plan.before.Clone(), t.quotaOf(), make([]leafView, t.plan.before.Len())
 	return t
 }
 
 // quotaOf sums what pods use, by resource. Bound pods that are terminating use nothing.
 func (t *tenancy) quotaOf(pods ...*Pod) []int64 {
-	sums := make([]int64, len(t.before.Resources()))
+	sums := make([]int64, len(t.plan.before.Resources()))
 	for _, p := range pods {
-		for r, resource := range t.before.Resources() {
+		for r, resource := range t.plan.before.Resources() {
 			if p.NodeName == "" || p.Termination == NotTerminating {
 				sums[r] = saturated(sums[r], quotaRequest(p, resource))
 			}
@@ -88,9 +89,9 @@ func (t *tenancy) quotaOf(pods ...*Pod) []int64 {
 // request adds members to the plan (+1), or takes them out (-1).
 func (t *tenancy) request(sign int64, members ...*Pod) {
 	amounts := t.quotaOf(members...)
-	t.after.Add(t.home, amounts, sign)
+	t.plan.after.Add(t.plan.home, amounts, sign)
 	for r, amount := range amounts {
-		t.requested[r] += sign * amount
+		t.plan.requested[r] += sign * amount
 	}
 }
 
@@ -99,22 +100,22 @@ func (t *tenancy) request(sign int64, members ...*Pod) {
 func (t *tenancy) surveyLeaves() {
 	for q := range t.leaves {
 		l := &t.leaves[q]
-		if l.access = accessOwn; q == t.home || t.after.Inner(q) || t.after.ByPriority(q) {
+		if l.access = accessOwn; q == t.plan.home || t.plan.after.Inner(q) || t.plan.after.ByPriority(q) {
 			continue
 		}
 		if l.side == nil {
-			l.side, l.branch = t.after.Side(q, t.home), t.after.Branch(t.home, q)
+			l.side, l.branch = t.plan.after.Side(q, t.plan.home), t.plan.after.Branch(t.plan.home, q)
 		}
-		switch within, claim := t.withinGuarantee(l.side), t.claimOf(l.branch); {
-		case t.standing != inQuota: // rule 6, if it holds, depends on what each pod requests
+		switch within, claim := t.withinGuarantee(l.side), t.plan.claimOf(l.branch); {
+		case t.plan.standing != inQuota: // rule 6, if it holds, depends on what each pod requests
 			l.access = accessReclaim
-		case !t.asksAny():
+		case !t.plan.asksAny():
 			l.access, l.barred = accessNone, claim
 		case within != quota.None:
 			l.access, l.barred = accessNone, breach{rule: ruleBorrowed, queue: within}
 		case !claim.found():
 			l.access = accessReclaim
-		case t.small || claim.excess/2 <= t.requested[claim.resource]:
+		case t.small || claim.excess/2 <= t.plan.requested[claim.resource]:
 			l.access = accessIfClaims
 		default: // earning the claim would take many more victims than making room
 			l.access, l.barred, t.narrowed = accessNone, claim, true
@@ -127,8 +128,8 @@ func (t *tenancy) surveyLeaves() {
 func (t *tenancy) withinGuarantee(side []int) int {
 	for _, q := range side {
 		over := false
-		for r := range t.requested {
-			over = over || t.asked(r) && t.after.OverGuarantee(q, r) > 0
+		for r := range t.plan.requested {
+			over = over || t.plan.asked(r) && t.plan.after.OverGuarantee(q, r) > 0
 		}
 		if !over {
 			return q
@@ -150,7 +151,7 @@ func (t *tenancy) accessBy(e *eviction) access {
 	switch {
 	case e.outside:
 		return accessOwn
-	case e.leaving && e.queue != t.home:
+	case e.leaving && e.queue != t.plan.home:
 		return accessReclaim
 	}
 	return t.leaves[e.queue].access
@@ -207,7 +208,7 @@ func (t *tenancy) podsUnder(queue int) []int32 {
 	}
 	below := make([]bool, len(t.leaves))
 	for q := range below {
-		below[q] = t.after.Contains(queue, q)
+		below[q] = t.plan.after.Contains(queue, q)
 	}
 	for i := range t.cluster.pods.entries {
 		if q, _ := t.cluster.queueOf(int32(i)); below[q] {
@@ -230,8 +231,8 @@ func (t *tenancy) compareExpendable(a, b *eviction) int {
 	if d := cmp.Or(compareBools(a.violates, b.violates), cmp.Compare(t.accessBy(a), t.accessBy(b))); d != 0 {
 		return d
 	}
-	if t.Compare != nil && t.ctx.Err() == nil {
-		return t.Compare(a.victim, b.victim)
+	if t.evaluator.Compare != nil && t.ctx.Err() == nil {
+		return t.evaluator.Compare(a.victim, b.victim)
 	}
 	return cmp.Or(cmp.Compare(a.victim.Priority, b.victim.Priority), compareBools(a.ends(), b.ends()), CompareImportance(a.victim, b.victim))
 }
@@ -329,8 +330,8 @@ func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
 
 // permits applies rule 4. Once the context is done it permits nothing; the search then fails.
 func (t *tenancy) permits(v *Victim) bool {
-	return t.cluster.outranks(t.preemptor, t.priority, t.AnyPriority, v) &&
-		(t.Eligible == nil || v.affected(func(n *Node) bool { return t.ctx.Err() == nil && t.Eligible(t.preemptor, v, n) }))
+	return t.cluster.outranks(t.preemptor, t.priority, t.evaluator.AnyPriority, v) &&
+		(t.evaluator.Eligible == nil || v.affected(func(n *Node) bool { return t.ctx.Err() == nil && t.evaluator.Eligible(t.preemptor, v, n) }))
 }
 
 func (t *tenancy) newEviction(v *Victim, pods []int32) *eviction {
@@ -342,7 +343,7 @@ func (t *tenancy) newEviction(v *Victim, pods []int32) *eviction {
 	}
 	e.unit, e.cost = e.freed, c.costOf(t.preemptor, v)
 	if t.byCost {
-		e.cost.cost = scoreOf([]*Victim{v}).Cost
+		e.cost.Cost = scoreOf([]*Victim{v}).Cost
 	}
 	e.leaving = !slices.ContainsFunc(v.Pods, func(p *Pod) bool { return p.Termination == NotTerminating })
 	e.covered = slices.ContainsFunc(pods, func(id int32) bool { return c.pods.at(id).cover != noCover })
@@ -351,16 +352,16 @@ func (t *tenancy) newEviction(v *Victim, pods []int32) *eviction {
 }
 
 // costOf returns what victims cost a preemptor, violations and Pod.Cost left aside.
-func (c *Cluster) costOf(preemptor *Pod, victims ...*Victim) planCost {
+func (c *Cluster) costOf(preemptor *Pod, victims ...*Victim) score.Plan {
 	s := scoreOf(victims)
-	cost := planCost{top: s.Highest, sum: s.Sum, pods: s.Pods, start: s.Start}
+	cost := score.Plan{Top: s.Highest, Sum: s.Sum, Pods: s.Pods, Start: s.Start}
 	for _, v := range victims {
 		if queue := v.Pods[0].Queue; queue == preemptor.Queue || c.standingOf(queue, v.Priority) != inQuota {
-			cost.own = 1
+			cost.Own = 1
 		}
 		if v.Kind == KindPodGroup && v.Group != "" {
 			if g := c.groups.pod[objectKey{v.Pods[0].Namespace, v.Group}]; g.elastic() && len(v.Pods) > g.MinCount {
-				cost.ended++
+				cost.Ended++
 			}
 		}
 	}
@@ -369,22 +370,22 @@ func (c *Cluster) costOf(preemptor *Pod, victims ...*Victim) planCost {
 
 // take adds an eviction to the plan, and release takes it out again.
 func (t *tenancy) take(e *eviction) {
-	t.evictions = append(t.evictions, e)
+	t.plan.evictions = append(t.plan.evictions, e)
 	t.count(e, +1)
 }
 
 func (t *tenancy) release(e *eviction) {
-	i := len(t.evictions) - 1
-	for t.evictions[i] != e {
+	i := len(t.plan.evictions) - 1
+	for t.plan.evictions[i] != e {
 		i--
 	}
-	t.evictions = slices.Delete(t.evictions, i, i+1)
+	t.plan.evictions = slices.Delete(t.plan.evictions, i, i+1)
 	t.count(e, -1)
 }
 
 func (t *tenancy) count(e *eviction, sign int) {
 	e.taken = sign > 0
-	t.after.Add(e.queue, e.freed, int64(-sign))
+	t.plan.after.Add(e.queue, e.freed, int64(-sign))
 	if e.group != nil && !e.ends() {
 		e.group.lost += sign
 	}
@@ -392,8 +393,8 @@ func (t *tenancy) count(e *eviction, sign int) {
 
 // reset makes these the evictions of the plan.
 func (t *tenancy) reset(evictions []*eviction) {
-	for len(t.evictions) > 0 {
-		t.release(t.evictions[len(t.evictions)-1])
+	for len(t.plan.evictions) > 0 {
+		t.release(t.plan.evictions[len(t.plan.evictions)-1])
 	}
 	for _, e := range evictions {
 		t.take(e)
@@ -407,7 +408,7 @@ func (t *tenancy) victimsOf(evictions []*eviction) []*Victim {
 		victims[i] = e.victim
 	}
 	slices.SortFunc(victims, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
-	sortByImportance(victims, t.Compare)
+	sortByImportance(victims, t.evaluator.Compare)
 	return victims
 }
 
@@ -427,11 +428,11 @@ func (t *tenancy) violationsOf(evictions []*eviction) int {
 }
 
 // priceOf returns the cost of evictions.
-func (t *tenancy) priceOf(evictions []*eviction) planCost {
-	cost := noCost
+func (t *tenancy) priceOf(evictions []*eviction) score.Plan {
+	cost := score.Free
 	for _, e := range evictions {
-		cost = cost.plus(e.cost)
+		cost = cost.Plus(e.cost)
 	}
-	cost.violations = int64(t.violationsOf(evictions))
+	cost.Violations = int64(t.violationsOf(evictions))
 	return cost
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/score"
 )
 
 // exhaustiveSteps bounds the search through all plans for a gang in one domain. A step is a member
@@ -33,7 +34,7 @@ func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
 		}
 		t.surveyLeaves()
 		room.members = members
-		s := t.newSearch(room, planCost.compare, smallClusterSteps)
+		s := t.newSearch(room, score.Plan.Compare, smallClusterSteps)
 		s.nearby, s.monotone = t.pool(quota.None), q.sorted.local
 		if best != nil {
 			s.found, s.bestCost = true, best.bestCost

@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"example.com/preemption/internal/score"
 )
 
 // tenantPlanner plans for a gang in a cluster with tenants, in place of the planner that was asked
@@ -84,8 +86,8 @@ func (g *tenantPlanner) withinLimits() (*gangPlan, error) {
 			continue
 		}
 		g.t.request(+1, m)
-		if b := g.t.limit(); b.found() {
-			reason := g.t.describe(b)
+		if b := g.t.plan.limit(); b.found() {
+			reason := g.t.plan.describe(b)
 			p.refused(i, reason, Status{Code: Unschedulable, Reasons: []string{reason}})
 			p.exact = p.exact && len(g.q.sorted.byKind()) == 1
 			g.t.request(-1, m)
@@ -107,8 +109,8 @@ func (g *tenantPlanner) withinLimits() (*gangPlan, error) {
 func (g *tenantPlanner) clear() {
 	t := g.t
 	t.reset(nil)
-	t.after.Add(t.home, t.requested, -1)
-	clear(t.requested)
+	t.plan.after.Add(t.plan.home, t.plan.requested, -1)
+	clear(t.plan.requested)
 }
 
 // askPlacer shows the placer the cluster without the pods that the whole gang might evict.
@@ -146,39 +148,39 @@ func (g *tenantPlanner) beaten() bool {
 	if complete {
 		bounds.beat(*rival.cost)
 	}
-	var places []planCost // what each further member on a node adds
+	var places []score.Plan // what each further member on a node adds
 	for _, node := range q.domain.indices {
 		bounds.read(node)
-		for k, before := 1, noCost; k <= wanted; k++ {
+		for k, before := 1, score.Free; k <= wanted; k++ {
 			cost := bounds.of(node, k)
-			if !cost.reachable() {
+			if !cost.Reachable() {
 				break
 			}
 			added := cost
-			added.sum, added.pods = max(cost.sum-before.sum, 0), max(cost.pods-before.pods, 0)
+			added.Sum, added.Pods = max(cost.Sum-before.Sum, 0), max(cost.Pods-before.Pods, 0)
 			places, before = append(places, added), cost
 		}
 	}
 	if len(places) < wanted || !complete {
 		return len(places) < wanted
 	}
-	slices.SortFunc(places, func(a, b planCost) int {
-		return cmp.Or(cmp.Compare(a.own, b.own), cmp.Compare(a.top, b.top), cmp.Compare(b.start, a.start))
+	slices.SortFunc(places, func(a, b score.Plan) int {
+		return cmp.Or(cmp.Compare(a.Own, b.Own), cmp.Compare(a.Top, b.Top), cmp.Compare(b.Start, a.Start))
 	})
 	estimate := places[wanted-1]
-	if bounds.unmetCost != noCost { // which every place would count again
-		estimate.sum, estimate.pods = 0, 0
-		return estimate.compare(*rival.cost) >= 0
+	if bounds.unmetCost != score.Free { // which every place would count again
+		estimate.Sum, estimate.Pods = 0, 0
+		return estimate.Compare(*rival.cost) >= 0
 	}
-	places = slices.DeleteFunc(places, func(c planCost) bool {
-		return c.own > estimate.own || c.own == estimate.own && c.top > estimate.top
+	places = slices.DeleteFunc(places, func(c score.Plan) bool {
+		return c.Own > estimate.Own || c.Own == estimate.Own && c.Top > estimate.Top
 	})
-	slices.SortFunc(places, func(a, b planCost) int { return cmp.Compare(a.sum, b.sum) })
-	estimate.sum, estimate.pods = 0, 0
+	slices.SortFunc(places, func(a, b score.Plan) int { return cmp.Compare(a.Sum, b.Sum) })
+	estimate.Sum, estimate.Pods = 0, 0
 	for _, c := range places[:wanted] {
-		estimate.sum, estimate.pods = estimate.sum+c.sum, estimate.pods+c.pods
+		estimate.Sum, estimate.Pods = estimate.Sum+c.Sum, estimate.Pods+c.Pods
 	}
-	return estimate.compare(*rival.cost) >= 0
+	return estimate.Compare(*rival.cost) >= 0
 }
 
 // oneByOne places the members in an order, on the nodes given or else in the domain.
@@ -226,7 +228,7 @@ func (g *tenantPlanner) oneByOne(order []int, at []*Node, steered bool) (*gangPl
 	}
 
 	// Each member was cheapest for itself. Together they may spare victims of earlier ones.
-	runs, status, _, err := q.startRuns(p.nodes, t.victimsOf(t.evictions))
+	runs, status, _, err := q.startRuns(p.nodes, t.victimsOf(t.plan.evictions))
 	if err != nil || !status.Fits() {
 		return q.refusal(status), err
 	}
@@ -240,8 +242,8 @@ func (g *tenantPlanner) oneByOne(order []int, at []*Node, steered bool) (*gangPl
 // finish gives a placement the evictions of the plan, and asks Accept.
 func (g *tenantPlanner) finish(p *gangPlan) *gangPlan {
 	t := g.t
-	cost := t.priceOf(t.evictions)
-	p.victims, p.violations, p.cost = t.victimsOf(t.evictions), int(cost.violations), &cost
+	cost := t.priceOf(t.plan.evictions)
+	p.victims, p.violations, p.cost = t.victimsOf(t.plan.evictions), int(cost.Violations), &cost
 	p.borrowings = t.borrowings(p.victims)
 	return g.q.accepted(p)
 }
@@ -256,7 +258,7 @@ type memberStep struct {
 
 	node      *Node // the best so far, with the evictions of the whole plan and their cost
 	evictions []*eviction
-	cost      planCost
+	cost      score.Plan
 	searched  int  // nodes
 	cut       bool // a search ended early
 }
@@ -273,18 +275,18 @@ func (m *memberStep) cheapest(nodes []int) (err error) {
 	}
 	type bounded struct {
 		node int
-		cost planCost
+		cost score.Plan
 	}
 	var later []bounded
-	bounds, base := t.newBounds(pod, q.sorted.resources, q.gang.Members, m.placed), t.priceOf(t.evictions)
-	mayWin := func(cost planCost) bool { return m.node == nil || cost.compare(m.cost) < 0 }
-	for i := 0; i < len(nodes) && bounds.unmetCost.reachable() && mayWin(base); i++ {
+	bounds, base := t.newBounds(pod, q.sorted.resources, q.gang.Members, m.placed), t.priceOf(t.plan.evictions)
+	mayWin := func(cost score.Plan) bool { return m.node == nil || cost.Compare(m.cost) < 0 }
+	for i := 0; i < len(nodes) && bounds.unmetCost.Reachable() && mayWin(base); i++ {
 		bounds.read(nodes[i])
 		bound := bounds.of(nodes[i], 1)
 		switch {
-		case !bound.reachable() || !mayWin(base.plus(bound)):
+		case !bound.Reachable() || !mayWin(base.Plus(bound)):
 		case m.searched >= nodesToSearch:
-			later = append(later, bounded{nodes[i], base.plus(bound)})
+			later = append(later, bounded{nodes[i], base.Plus(bound)})
 		default:
 			if err := m.try(nodes[i]); err != nil {
 				return err
@@ -294,7 +296,7 @@ func (m *memberStep) cheapest(nodes []int) (err error) {
 			}
 		}
 	}
-	slices.SortStableFunc(later, func(a, b bounded) int { return a.cost.compare(b.cost) })
+	slices.SortStableFunc(later, func(a, b bounded) int { return a.cost.Compare(b.cost) })
 	for ; len(later) > 0 && mayWin(later[0].cost) && err == nil; later = later[1:] {
 		if m.node != nil && m.searched >= 2*nodesToSearch {
 			m.cut = true
@@ -311,7 +313,7 @@ func (m *memberStep) try(node int) error {
 	if s == nil || err != nil {
 		return err
 	}
-	if m.searched++; !s.found || m.node != nil && s.bestCost.compare(m.cost) >= 0 {
+	if m.searched++; !s.found || m.node != nil && s.bestCost.Compare(m.cost) >= 0 {
 		return nil
 	}
 	n := m.q.cluster.nodes[node]
@@ -343,11 +345,11 @@ func (m *memberStep) search(node int) (*tenantSearch, error) {
 			}
 		}
 	}
-	var compare func(a, b planCost) int
+	var compare func(a, b score.Plan) int
 	steps := firstPlanSteps
 	if m.best { // a gang's plan is not exact anyway, so its members share the steps
 		steps = max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)
-		compare = planCost.compare
+		compare = score.Plan.Compare
 	}
 	s := m.t.searchNode(test, node, m.prepared, compare, steps)
 	m.cut = m.cut || s.cut

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/score"
 )
 
 // podArbiter is the [arbiter] for one pod in a cluster with tenants.
@@ -31,8 +32,8 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	}
 	a := &podArbiter{fixed: begin()}
 	a.workers.New = func() any { return begin() }
-	if b := a.fixed.limit(); b.found() {
-		a.limit = Status{Code: Unschedulable, Reasons: []string{a.fixed.describe(b)}}
+	if b := a.fixed.plan.limit(); b.found() {
+		a.limit = Status{Code: Unschedulable, Reasons: []string{a.fixed.plan.describe(b)}}
 	}
 	return a
 }
@@ -41,15 +42,15 @@ func (a *podArbiter) overLimit() Status { return a.limit }
 
 func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selection, error) {
 	t := a.workers.Get().(*tenancy)
-	var compare func(a, b planCost) int
+	var compare func(a, b score.Plan) int
 	steps := firstPlanSteps
-	if t.Victims == VictimsBest {
+	if t.evaluator.Victims == VictimsBest {
 		compare, steps = t.comparePlans(), bestPlanSteps
 	}
 	s := t.searchNode(test, node, prepared, compare, steps)
 	selection := Selection{Exact: !s.cut && !t.narrowed}
 	if s.found {
-		selection.Victims, selection.Violations = t.victimsOf(s.best), int(s.bestCost.violations)
+		selection.Victims, selection.Violations = t.victimsOf(s.best), int(s.bestCost.Violations)
 	} else {
 		selection.Status = s.refusal(node)
 	}
@@ -61,29 +62,29 @@ func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selec
 }
 
 // comparePlans returns the order of plans for the evaluator's built-in Orders.
-func (t *tenancy) comparePlans() func(a, b planCost) int {
+func (t *tenancy) comparePlans() func(a, b score.Plan) int {
 	if !t.reordered {
-		return planCost.compare
+		return score.Plan.Compare
 	}
-	criteria := leadingCriteria(t.Orders)
-	return func(a, b planCost) int {
-		own := cmp.Compare(a.own, b.own)
+	criteria := leadingCriteria(t.evaluator.Orders)
+	return func(a, b score.Plan) int {
+		own := cmp.Compare(a.Own, b.Own)
 		if criteria[0] != best.Violations && own != 0 {
 			return own
 		}
 		for _, criterion := range criteria {
-			d := cmp.Compare(b.start, a.start)
+			d := cmp.Compare(b.Start, a.Start)
 			switch criterion {
 			case best.Violations:
-				d = cmp.Or(cmp.Compare(a.violations, b.violations), own)
+				d = cmp.Or(cmp.Compare(a.Violations, b.Violations), own)
 			case best.Top:
-				d = cmp.Or(cmp.Compare(a.top, b.top), cmp.Compare(a.ended, b.ended))
+				d = cmp.Or(cmp.Compare(a.Top, b.Top), cmp.Compare(a.Ended, b.Ended))
 			case best.Sum:
-				d = cmp.Compare(a.sum, b.sum)
+				d = cmp.Compare(a.Sum, b.Sum)
 			case best.Cost:
-				d = a.cost.Compare(b.cost)
+				d = a.Cost.Compare(b.Cost)
 			case best.Pods:
-				d = cmp.Compare(a.pods, b.pods)
+				d = cmp.Compare(a.Pods, b.Pods)
 			}
 			if d != 0 {
 				return d
@@ -94,21 +95,21 @@ func (t *tenancy) comparePlans() func(a, b planCost) int {
 }
 
 func (a *podArbiter) orders() []Order {
-	return a.fixed.tenantOrders(a.fixed.cluster, a.fixed.preemptor)
+	return a.fixed.evaluator.tenantOrders(a.fixed.cluster, a.fixed.preemptor)
 }
 
 // tenantOrders returns the evaluator's orders with those of tenants. Sparing the preemptor's own queue
 // comes first, or second after FewestViolations. The top priority is the highest of any pod, and
 // the number of groups that end follows it.
 func (e *Evaluator) tenantOrders(c *Cluster, preemptor *Pod) (list []Order) {
-	by := func(name string, criterion func(planCost) int64) Order {
+	by := func(name string, criterion func(score.Plan) int64) Order {
 		return Order{name, func(x, y *Candidate) int {
 			return cmp.Compare(criterion(c.costOf(preemptor, x.Victims...)), criterion(c.costOf(preemptor, y.Victims...)))
 		}}
 	}
 	for _, o := range e.orders() {
 		if o.same(LowestHighestPriority) {
-			list = append(list, by(o.Name, func(c planCost) int64 { return c.top }), by("fewest groups ended", func(c planCost) int64 { return c.ended }))
+			list = append(list, by(o.Name, func(c score.Plan) int64 { return c.Top }), by("fewest groups ended", func(c score.Plan) int64 { return c.Ended }))
 		} else {
 			list = append(list, o)
 		}
@@ -117,7 +118,7 @@ func (e *Evaluator) tenantOrders(c *Cluster, preemptor *Pod) (list []Order) {
 	if list[0].same(FewestViolations) {
 		at = 1
 	}
-	return slices.Insert(list, at, by("no victim in its own queue", func(c planCost) int64 { return c.own }))
+	return slices.Insert(list, at, by("no victim in its own queue", func(c score.Plan) int64 { return c.Own }))
 }
 
 // legal reports whether evicting exactly the pods of these victims keeps rules 2 to 7.
@@ -149,15 +150,15 @@ func (a *podArbiter) legal(victims []*Victim) bool {
 			return false
 		}
 	}
-	return len(left) == 0 && !t.borrowed().found() && !t.unmet().found()
+	return len(left) == 0 && !t.plan.borrowed().found() && !t.plan.unmet().found()
 }
 
 // complete adds to a result who had borrowed, or the limit that no victims can meet.
 func (a *podArbiter) complete(r *Result) {
 	t := a.fixed
 	r.Borrowings = t.borrowings(r.Victims)
-	if b := t.limit(); r.Outcome == OutcomeUnhelpful && r.Reason == "" && !t.costToFix(b, accessIfClaims).reachable() {
-		r.Reason = t.describe(b)
+	if b := t.plan.limit(); r.Outcome == OutcomeUnhelpful && r.Reason == "" && !t.costToFix(b, accessIfClaims).Reachable() {
+		r.Reason = t.plan.describe(b)
 	}
 }
 
@@ -165,16 +166,16 @@ func (a *podArbiter) complete(r *Result) {
 func (t *tenancy) borrowings(victims []*Victim) (list []Borrowing) {
 	seen := make(map[int]bool)
 	for _, p := range (&Candidate{Victims: victims}).Pods() {
-		leaf, _ := t.before.Find(p.Queue)
-		reclaimed := t.standing != critical && t.cluster.standingOf(p.Queue, p.Priority) == inQuota
-		for _, q := range t.before.Side(leaf, t.home) {
+		leaf, _ := t.plan.before.Find(p.Queue)
+		reclaimed := t.plan.standing != critical && t.cluster.standingOf(p.Queue, p.Priority) == inQuota
+		for _, q := range t.plan.before.Side(leaf, t.plan.home) {
 			if seen[q] || p.Termination != NotTerminating || !reclaimed {
 				break
 			}
 			seen[q] = true
-			for r, resource := range t.before.Resources() {
-				if t.asked(r) && t.before.OverGuarantee(q, r) > 0 {
-					list = append(list, Borrowing{t.before.Name(q), resource, t.before.Use(q, r), t.before.Guarantee(q, r)})
+			for r, resource := range t.plan.before.Resources() {
+				if t.plan.asked(r) && t.plan.before.OverGuarantee(q, r) > 0 {
+					list = append(list, Borrowing{t.plan.before.Name(q), resource, t.plan.before.Use(q, r), t.plan.before.Guarantee(q, r)})
 				}
 			}
 		}
@@ -194,7 +195,7 @@ func (s *tenantSearch) refusal(node int) Status {
 	var breaches [ruleStay + 1]breach
 	breaches[s.obstacle.rule] = s.obstacle
 	if len(status.Reasons) > 0 {
-		for ref := range s.cluster.engine.table.Ranks(node, 0) {
+		for ref := range s.tenancy.cluster.engine.table.Ranks(node, 0) {
 			if b, p := s.protection(ref); b.found() && !breaches[b.rule].found() && s.inTheWay(p) {
 				breaches[b.rule] = b
 			}
@@ -202,10 +203,10 @@ func (s *tenantSearch) refusal(node int) Status {
 	}
 	for _, b := range breaches[ruleLimit:] {
 		if b.found() {
-			if s.reasons[b] == "" {
-				s.reasons[b] = s.describe(b)
+			if s.tenancy.reasons[b] == "" {
+				s.tenancy.reasons[b] = s.tenancy.plan.describe(b)
 			}
-			status.Reasons = append(status.Reasons, s.reasons[b])
+			status.Reasons = append(status.Reasons, s.tenancy.reasons[b])
 		}
 	}
 	if s.guarded != nil {
@@ -219,21 +220,21 @@ func (s *tenantSearch) refusal(node int) Status {
 
 // protection returns the rule by which a resident may not be evicted at all, and a pod of it.
 func (s *tenantSearch) protection(ref int32) (breach, *Pod) {
-	c, id, evictable := s.cluster, ref, false
+	c, id, evictable := s.tenancy.cluster, ref, false
 	if ref < 0 {
 		u := c.engine.units[^ref]
-		id, evictable = u.members[0], len(s.ofUnit[u]) > 0
+		id, evictable = u.members[0], len(s.tenancy.ofUnit[u]) > 0
 	}
 	q, _ := c.queueOf(id)
-	p, l := c.pods.at(id).pod, &s.leaves[q]
-	switch access := s.accessTo(id); {
+	p, l := c.pods.at(id).pod, &s.tenancy.leaves[q]
+	switch access := s.tenancy.accessTo(id); {
 	case access == accessNone:
 		return l.barred, p
-	case evictable || ref >= 0 && s.ofPod[id] != nil:
+	case evictable || ref >= 0 && s.tenancy.ofPod[id] != nil:
 		return breach{}, p
 	}
 	if c.standingOf(p.Queue, p.Priority) == inQuota {
-		q = s.home
+		q = s.tenancy.plan.home
 	}
 	return breach{rule: rulePriority, queue: q}, p
 }
@@ -273,11 +274,11 @@ func (a *podArbiter) reclaim(f *fastSearch) *Result {
 	c, ties := f.cluster, len(f.Orders) > len(best.Default)
 	bounds := a.fixed.newBounds(f.preemptor, true, nil, nil)
 	var leaders []*Candidate
-	least := unreachable
-	for node := 0; node < len(c.slots) && !f.failed && bounds.unmetCost.reachable(); node++ {
+	least := score.Unreachable
+	for node := 0; node < len(c.slots) && !f.failed && bounds.unmetCost.Reachable(); node++ {
 		bounds.read(node)
 		bound := bounds.of(node, 1)
-		if d := bound.compare(least); !bound.reachable() || d > 0 || d == 0 && !ties {
+		if d := bound.Compare(least); !bound.Reachable() || d > 0 || d == 0 && !ties {
 			continue
 		}
 		s := c.slots[node]
@@ -292,8 +293,8 @@ func (a *podArbiter) reclaim(f *fastSearch) *Result {
 			continue
 		}
 		cost := c.costOf(f.preemptor, k.Victims...)
-		cost.violations = int64(k.Violations)
-		if d := cost.compare(least); d < 0 {
+		cost.Violations = int64(k.Violations)
+		if d := cost.Compare(least); d < 0 {
 			leaders, least = append(leaders[:0], k), cost
 			bounds.beat(cost)
 		} else if d == 0 {
@@ -318,5 +319,5 @@ func (e *Evaluator) overLimit(ctx context.Context, c *Cluster, p *Pod) bool {
 	}
 	t := e.newTenancy(ctx, c, p.Priority, p)
 	t.request(+1, p)
-	return t.limit().found()
+	return t.plan.limit().found()
 }

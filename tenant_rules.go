@@ -58,7 +58,7 @@ type eviction struct {
 	freed, unit []int64
 	leaving     bool          // all its pods are terminating
 	group       *elasticGroup // of a running pod of an elastic group, and of the group's end
-	cost        planCost
+	cost        score.Plan
 
 	// For the search.
 	pods              []int32
@@ -238,40 +238,6 @@ func (p *tenantPlan) goesOver() breach {
 // unmet returns the first breach that further victims could fix. They cannot fix one of rules 3, 4
 // and 6.
 func (p *tenantPlan) unmet() breach { return cmp.Or(p.limit(), p.claim(), p.stay()) }
-
-// A planCost is what the victims of a plan cost. Among plans that place equally many members, one
-// without victims is the best; then these decide, in the order of the fields.
-type planCost struct {
-	violations int64       // pods whose eviction violates a PDB
-	own        int64       // 1 if a victim is in the preemptor's queue
-	top        int64       // the highest priority of a pod
-	ended      int64       // elastic groups that end although they had surplus
-	cost       score.Total // of the pods, where it counts
-	sum, pods  int64       // as between nodes
-	start      int64       // the earliest among the pods of the top priority; later is better
-}
-
-var noCost = planCost{top: score.None.Highest, start: score.Never}
-
-func (c planCost) plus(o planCost) planCost {
-	if o.top > c.top || o.top == c.top && o.start < c.start {
-		c.top, c.start = o.top, o.start
-	}
-	c.violations += o.violations
-	c.own = max(c.own, o.own)
-	c.ended += o.ended
-	c.cost = c.cost.Plus(o.cost)
-	c.sum += o.sum
-	c.pods += o.pods
-	return c
-}
-
-// compare is negative if c is the lower cost.
-func (c planCost) compare(o planCost) int {
-	return cmp.Or(cmp.Compare(c.violations, o.violations), cmp.Compare(c.own, o.own), cmp.Compare(c.top, o.top),
-		cmp.Compare(c.ended, o.ended), c.cost.Compare(o.cost),
-		cmp.Compare(c.sum, o.sum), cmp.Compare(c.pods, o.pods), cmp.Compare(o.start, c.start))
-}
 
 // describe says which rule stands in the way, and how.
 func (p *tenantPlan) describe(b breach) string {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"example.com/preemption/internal/score"
 )
 
 // A confined gang gets the best of the plans that it gets rack by rack.
@@ -14,7 +16,7 @@ func TestGangGetsTheBestRack(t *testing.T) {
 	const racks = 8
 	for name, s := range map[string]ClusterState{"no queues": gpuState(racks*nodesPerRack, 0, false), "queues": tenantState(racks*nodesPerRack, 0.3)} {
 		c := gpuCluster(t, s)
-		cost := func(change func(g *Gang, m *Pod)) planCost {
+		cost := func(change func(g *Gang, m *Pod)) score.Plan {
 			g := gpuGang(false)
 			for _, m := range g.Members {
 				if change(g, m); s.Queues != nil {
@@ -26,16 +28,16 @@ func TestGangGetsTheBestRack(t *testing.T) {
 				t.Fatal(err)
 			}
 			if r.Outcome != OutcomePreempt {
-				return unreachable
+				return score.Unreachable
 			}
 			return c.costOf(g.Members[0], r.Victims...)
 		}
-		var each []planCost
+		var each []score.Plan
 		for rack := range racks {
 			each = append(each, cost(func(_ *Gang, m *Pod) { m.NodeSelector = map[string]string{"rack": fmt.Sprint(rack)} }))
 		}
-		want := slices.MinFunc(each, planCost.compare)
-		if got := cost(func(g *Gang, _ *Pod) { g.Within = "rack" }); got != want || !want.reachable() {
+		want := slices.MinFunc(each, score.Plan.Compare)
+		if got := cost(func(g *Gang, _ *Pod) { g.Within = "rack" }); got != want || !want.Reachable() {
 			t.Errorf("%s: the plan costs %+v, want %+v", name, got, want)
 		}
 	}

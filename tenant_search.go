@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"example.com/preemption/internal/score"
 )
 
 // tenantSearch finds the evictions that make a placement legal, by branch and bound. While
@@ -13,18 +15,18 @@ import (
 // a breach of one ends a branch. The search therefore reaches every plan from which no victim can
 // be spared. docs/tenants.md has the argument.
 type tenantSearch struct {
-	*tenancy
+	tenancy  *tenancy
 	room     trial       // has the plan's victims removed
 	monotone bool        // more victims never turn a fit into a refusal
 	nearby   []*eviction // those that may help with room
 	lacks    []lack      // what is missing of room, as far as it is known in numbers
 	// compare orders plans, to find the best one. If it is nil the first plan ends the search.
-	compare func(a, b planCost) int
+	compare func(a, b score.Plan) int
 	steps   int // left
 	passed  int
 
 	best     []*eviction
-	bestCost planCost
+	bestCost score.Plan
 	found    bool
 	cut      bool          // the steps ran out
 	obstacle breach        // the first rule that ended a branch
@@ -51,7 +53,7 @@ const (
 	smallClusterSteps = 20_000_000
 )
 
-func (t *tenancy) newSearch(room trial, compare func(a, b planCost) int, steps int) *tenantSearch {
+func (t *tenancy) newSearch(room trial, compare func(a, b score.Plan) int, steps int) *tenantSearch {
 	if t.small {
 		steps = smallClusterSteps
 	}
@@ -71,10 +73,10 @@ func (c *Cluster) small() bool {
 
 // searchNode looks for a plan in which a member fits on a node, beside the evictions so far. The
 // test has every bound pod in place; it is left with those evictions removed.
-func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare func(a, b planCost) int, steps int) *tenantSearch {
+func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare func(a, b score.Plan) int, steps int) *tenantSearch {
 	s := t.newSearch(test, compare, steps)
-	s.nearby, s.settled = t.on(node), slices.Clone(t.evictions)
-	for _, e := range t.evictions {
+	s.nearby, s.settled = t.on(node), slices.Clone(t.plan.evictions)
+	for _, e := range t.plan.evictions {
 		if slices.Contains(e.victim.Nodes, test.node) && !slices.Contains(s.nearby, e) {
 			s.nearby = append(s.nearby, e)
 		}
@@ -103,7 +105,7 @@ func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare
 		return slices.ContainsFunc(e.victim.Nodes, func(n *Node) bool { return n != test.node })
 	}
 	s.monotone = numbers.whole || monotone(prepared) && !slices.ContainsFunc(s.nearby, spans)
-	for _, e := range t.evictions {
+	for _, e := range t.plan.evictions {
 		s.vacate(e)
 	}
 	s.extend()
@@ -112,8 +114,8 @@ func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare
 
 // stopped reports whether the search is over, and counts steps.
 func (s *tenantSearch) stopped(steps int) bool {
-	if s.err == nil && s.ctx.Err() != nil {
-		s.err = context.Cause(s.ctx)
+	if s.err == nil && s.tenancy.ctx.Err() != nil {
+		s.err = context.Cause(s.tenancy.ctx)
 	}
 	if s.err != nil || s.found && s.compare == nil {
 		return true
@@ -156,8 +158,8 @@ func (s *tenantSearch) fits() bool {
 	return err == nil && status.Fits()
 }
 
-func (s *tenantSearch) evict(e *eviction) { s.take(e); s.vacate(e) }
-func (s *tenantSearch) spare(e *eviction) { s.release(e); s.restore(e) }
+func (s *tenantSearch) evict(e *eviction) { s.tenancy.take(e); s.vacate(e) }
+func (s *tenantSearch) spare(e *eviction) { s.tenancy.release(e); s.restore(e) }
 
 // usable reports whether an eviction may be added. The end of a group replaces single pods of it
 // only on the way to the first plan: other branches reach the same sets.
@@ -176,19 +178,19 @@ func (s *tenantSearch) usable(e *eviction) bool {
 
 // extend goes through the plans that contain the evictions so far.
 func (s *tenantSearch) extend() {
-	cost := noCost
+	cost := score.Free
 	if s.found {
-		if cost = s.priceOf(s.evictions); !s.improves(cost) {
+		if cost = s.tenancy.priceOf(s.tenancy.plan.evictions); !s.improves(cost) {
 			return
 		}
 	}
 	helpers, short, possible := s.scarcest(cost)
-	unmet := s.unmet()
+	unmet := s.tenancy.plan.unmet()
 	if !possible || unmet.found() && !s.mayFree(unmet, cost) {
 		return
 	}
 	inQueue := func(e *eviction) bool {
-		return unmet.found() && e.freed[unmet.resource] > 0 && s.after.Contains(unmet.queue, e.queue)
+		return unmet.found() && e.freed[unmet.resource] > 0 && s.tenancy.plan.after.Contains(unmet.queue, e.queue)
 	}
 	switch {
 	case short: // what helps twice comes first
@@ -197,7 +199,7 @@ func (s *tenantSearch) extend() {
 		})
 		s.branch(helpers, s.usable)
 	case unmet.found():
-		s.branch(s.pool(unmet.queue), func(e *eviction) bool { return s.usable(e) && inQueue(e) })
+		s.branch(s.tenancy.pool(unmet.queue), func(e *eviction) bool { return s.usable(e) && inQueue(e) })
 	case s.fits():
 		s.record()
 	default:
@@ -206,16 +208,16 @@ func (s *tenantSearch) extend() {
 }
 
 // improves reports whether a plan that costs at least so much may be better than the best.
-func (s *tenantSearch) improves(least planCost) bool {
-	if s.reordered { // a victim of higher priority may bring a later start
-		least.start = noCost.start
+func (s *tenantSearch) improves(least score.Plan) bool {
+	if s.tenancy.reordered { // a victim of higher priority may bring a later start
+		least.Start = score.Free.Start
 	}
 	return !s.found || s.compare(least, s.bestCost) < 0
 }
 
 // scarcest returns the evictions that help with the lack that the fewest help with, and whether
 // there is one. It reports as impossible that all lacks are covered by a plan better than the best.
-func (s *tenantSearch) scarcest(cost planCost) (helpers []*eviction, short, possible bool) {
+func (s *tenantSearch) scarcest(cost score.Plan) (helpers []*eviction, short, possible bool) {
 	for _, l := range s.lacks {
 		var list []*eviction
 		missing := l.missing
@@ -223,7 +225,7 @@ func (s *tenantSearch) scarcest(cost planCost) (helpers []*eviction, short, poss
 		for i, e := range s.nearby {
 			if e.taken {
 				missing -= l.frees[i]
-			} else if l.frees[i] > 0 && s.usable(e) && s.improves(cost.plus(e.cost)) {
+			} else if l.frees[i] > 0 && s.usable(e) && s.improves(cost.Plus(e.cost)) {
 				list, s.offers = append(list, e), append(s.offers, offer{e.cost, l.frees[i]})
 			}
 		}
@@ -241,14 +243,14 @@ func (s *tenantSearch) scarcest(cost planCost) (helpers []*eviction, short, poss
 }
 
 // mayFree reports whether further victims may fix a breach, in a plan better than the best.
-func (s *tenantSearch) mayFree(b breach, cost planCost) bool {
+func (s *tenantSearch) mayFree(b breach, cost score.Plan) bool {
 	s.offers = s.offers[:0]
 	missing := b.excess
-	for _, e := range s.pool(b.queue) {
+	for _, e := range s.tenancy.pool(b.queue) {
 		if b.excess == 0 || missing <= 0 && !s.found {
 			break
 		}
-		if amount := e.freed[b.resource]; amount > 0 && s.usable(e) && s.improves(cost.plus(e.cost)) {
+		if amount := e.freed[b.resource]; amount > 0 && s.usable(e) && s.improves(cost.Plus(e.cost)) {
 			s.offers, missing = append(s.offers, offer{e.cost, amount}), saturated(missing, -amount)
 		} else {
 			s.passOver(e)
@@ -262,13 +264,13 @@ func (s *tenantSearch) mayFree(b breach, cost planCost) bool {
 }
 
 // mayCover reports whether the offers may cover what is missing, in a plan better than the best.
-func (s *tenantSearch) mayCover(missing int64, cost planCost) bool {
+func (s *tenantSearch) mayCover(missing int64, cost score.Plan) bool {
 	if !s.found {
 		return s.offers.enough(missing)
 	}
 	s.steps -= len(s.offers) / 8
 	more, ok := s.offers.least(missing)
-	return ok && s.improves(cost.plus(more))
+	return ok && s.improves(cost.Plus(more))
 }
 
 // blockersFirst returns what to try where the filters refuse for a reason that is not known in
@@ -339,20 +341,20 @@ func (s *tenantSearch) try(e *eviction) {
 			}
 		}
 	}
-	s.take(e)
-	switch b := cmp.Or(e.minimum(), s.borrowed()); {
+	s.tenancy.take(e)
+	switch b := cmp.Or(e.minimum(), s.tenancy.plan.borrowed()); {
 	case b.found():
 		s.obstacle = cmp.Or(s.obstacle, b)
-	case e.covered && s.Budgets == BudgetsRespected && s.violationsOf(s.evictions) > 0:
-		if victims := s.victimsOf(s.evictions); s.guarded == nil {
-			_, s.guarded = protect(victims, s.cluster.coverage(victims))
+	case e.covered && s.tenancy.evaluator.Budgets == BudgetsRespected && s.tenancy.violationsOf(s.tenancy.plan.evictions) > 0:
+		if victims := s.tenancy.victimsOf(s.tenancy.plan.evictions); s.guarded == nil {
+			_, s.guarded = protect(victims, s.tenancy.cluster.coverage(victims))
 		}
 	default:
 		s.vacate(e)
 		s.extend()
 		s.restore(e)
 	}
-	s.release(e)
+	s.tenancy.release(e)
 	for _, single := range replaced {
 		s.evict(single)
 	}
@@ -360,23 +362,23 @@ func (s *tenantSearch) try(e *eviction) {
 
 // record takes a legal plan, without the victims that it can spare, if it is the best so far.
 func (s *tenantSearch) record() {
-	plan := slices.Clone(s.evictions)
+	plan := slices.Clone(s.tenancy.plan.evictions)
 	if s.only == nil {
 		s.minimize()
 	}
-	if cost := s.priceOf(s.evictions); s.err == nil && (!s.found || s.compare(cost, s.bestCost) < 0) {
-		s.best, s.bestCost, s.found = slices.Clone(s.evictions), cost, true
+	if cost := s.tenancy.priceOf(s.tenancy.plan.evictions); s.err == nil && (!s.found || s.compare(cost, s.bestCost) < 0) {
+		s.best, s.bestCost, s.found = slices.Clone(s.tenancy.plan.evictions), cost, true
 	}
 	s.adopt(plan)
 }
 
 // adopt makes these the evictions of the plan.
 func (s *tenantSearch) adopt(plan []*eviction) {
-	if slices.Equal(plan, s.evictions) {
+	if slices.Equal(plan, s.tenancy.plan.evictions) {
 		return
 	}
-	for len(s.evictions) > 0 {
-		s.spare(s.evictions[len(s.evictions)-1])
+	for len(s.tenancy.plan.evictions) > 0 {
+		s.spare(s.tenancy.plan.evictions[len(s.tenancy.plan.evictions)-1])
 	}
 	for _, e := range plan {
 		s.evict(e)
@@ -388,9 +390,9 @@ func (s *tenantSearch) adopt(plan []*eviction) {
 func (s *tenantSearch) minimize() {
 	for changed := true; changed && s.err == nil; {
 		changed = false
-		for _, e := range slices.Backward(s.inOrder(s.unsettled())) {
+		for _, e := range slices.Backward(s.tenancy.inOrder(s.unsettled())) {
 			s.spare(e)
-			if !s.unmet().found() && s.fits() || e.ends() && s.shrink(e.group) {
+			if !s.tenancy.plan.unmet().found() && s.fits() || e.ends() && s.shrink(e.group) {
 				changed = true
 			} else {
 				s.evict(e)
@@ -401,7 +403,7 @@ func (s *tenantSearch) minimize() {
 
 // unsettled returns the evictions that no other member depends on.
 func (s *tenantSearch) unsettled() []*eviction {
-	list := slices.Clone(s.evictions)
+	list := slices.Clone(s.tenancy.plan.evictions)
 	if len(s.settled) == 0 {
 		return list
 	}
@@ -421,7 +423,7 @@ func (s *tenantSearch) shrink(g *elasticGroup) bool {
 	for i, e := range g.singles {
 		excluded[i], e.excluded = e.excluded, false
 	}
-	sub := s.newSearch(s.room, nil, firstPlanSteps)
+	sub := s.tenancy.newSearch(s.room, nil, firstPlanSteps)
 
 	// The filters may have needed the end for a pod on another node, which frees nothing here.
 	elsewhere := slices.DeleteFunc(slices.Clone(g.singles), func(e *eviction) bool { return slices.Contains(s.nearby, e) })

@@ -1,7 +1,7 @@
 // Package score is what evicting pods costs, by the five criteria that
-// kube-scheduler chooses between nodes by and by the caller's own cost. Candidates
-// for one pod are compared here. Plans for gangs and tenants have further criteria
-// and types of their own, which are built from [Weight] and [Total].
+// kube-scheduler chooses between nodes by and by the caller's own cost. A [Score] is
+// for the choice between nodes, a [Plan] for gangs and tenants. The exact search
+// for gangs has a smaller type of its own, cover.Cost.
 package score
 
 import (

@@ -1,0 +1,72 @@
+package score
+
+import (
+	"cmp"
+	"math"
+)
+
+// A Plan is what the victims of a gang, or of a pod among tenants, cost. Among plans that place
+// equally many members, one without victims is the best; then the fields decide, in their order.
+type Plan struct {
+	Violations int64 // pods whose eviction violates a PDB
+	Own        int64 // 1 if a victim is in the preemptor's queue, or outside the quotas
+	Top        int64 // the highest priority of a pod
+	Ended      int64 // elastic groups that end although they had surplus
+	Cost       Total // the caller's, where it counts
+	Sum, Pods  int64 // as in a Score
+	Start      int64 // the earliest among the pods of the top priority; later is better
+}
+
+// Free is the plan without victims.
+var Free = Plan{Top: math.MinInt64, Start: Never}
+
+// Unreachable is the bound where there is no plan. Adding to it does not overflow.
+var Unreachable = Plan{Violations: math.MaxInt64 / 2}
+
+// PlanOfPod returns what evicting one pod costs, but for violations, its queue and Cost.
+func PlanOfPod(priority int32, start int64) Plan {
+	return Plan{Top: int64(priority), Sum: Weight(priority), Pods: 1, Start: start}
+}
+
+// Reachable reports whether a bound leaves a plan possible.
+func (p Plan) Reachable() bool { return p.Violations < Unreachable.Violations }
+
+// Plus returns the cost of the victims of both.
+func (p Plan) Plus(o Plan) Plan {
+	if o.Top > p.Top || o.Top == p.Top && o.Start < p.Start {
+		p.Top, p.Start = o.Top, o.Start
+	}
+	p.Violations += o.Violations
+	p.Own = max(p.Own, o.Own)
+	p.Ended += o.Ended
+	p.Cost = p.Cost.Plus(o.Cost)
+	p.Sum += o.Sum
+	p.Pods += o.Pods
+	return p
+}
+
+// AtLeast combines two lower bounds on one plan. The same victims may meet both, so nothing adds up.
+func (p Plan) AtLeast(o Plan) Plan {
+	both := p.Plus(o)
+	both.Violations = max(p.Violations, o.Violations)
+	both.Sum = max(p.Sum, o.Sum)
+	both.Pods = max(p.Pods, o.Pods)
+	both.Cost = p.Cost
+	if o.Cost.Compare(p.Cost) > 0 {
+		both.Cost = o.Cost
+	}
+	return both
+}
+
+// Compare is negative if p is the better plan.
+func (p Plan) Compare(o Plan) int {
+	return cmp.Or(
+		cmp.Compare(p.Violations, o.Violations),
+		cmp.Compare(p.Own, o.Own),
+		cmp.Compare(p.Top, o.Top),
+		cmp.Compare(p.Ended, o.Ended),
+		p.Cost.Compare(o.Cost),
+		cmp.Compare(p.Sum, o.Sum),
+		cmp.Compare(p.Pods, o.Pods),
+		cmp.Compare(o.Start, p.Start))
+}
