@@ -72,3 +72,16 @@ func (e *engine) amount(p *Pod, dim int) int64 {
 	}
 	return p.Requests[e.names[dim]]
 }
+
+// laterView is a cluster once some of its pods are gone.
+type laterView struct {
+	*Cluster
+	left map[*Node][]*Pod // on the nodes that lose pods
+}
+
+func (v *laterView) PodsOn(n *Node) []*Pod {
+	if pods, changed := v.left[n]; changed {
+		return pods
+	}
+	return v.Cluster.PodsOn(n)
+}

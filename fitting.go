@@ -170,25 +170,12 @@ func (c *Cluster) terminating() (on map[*Node][]*Victim, all []*Victim) {
 	return on, all
 }
 
-// laterView is a cluster once its terminating pods are gone.
-type laterView struct {
-	*Cluster
-	left map[*Node][]*Pod // on the nodes that lose pods
-}
-
 func (c *Cluster) without(leaving map[*Node][]*Victim) View {
 	v := &laterView{c, make(map[*Node][]*Pod, len(leaving))}
 	for n := range leaving {
 		v.left[n] = slices.DeleteFunc(slices.Clone(c.PodsOn(n)), func(p *Pod) bool { return p.Termination != NotTerminating })
 	}
 	return v
-}
-
-func (v *laterView) PodsOn(n *Node) []*Pod {
-	if pods, changed := v.left[n]; changed {
-		return pods
-	}
-	return v.Cluster.PodsOn(n)
 }
 
 // fitsLater is the fit test on a node of a laterView. What the caller knows to be hopeless

@@ -134,10 +134,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	if err != nil {
 		return nil, err
 	}
-	if c.hasTenants() {
-		planner = q.newTenantPlanner(planner)
-	}
-	q.asIs = sync.OnceValues(func() (*gangPlan, error) { return q.planInBestDomain(planner, false) })
+	q.asIs = sync.OnceValues(func() (*gangPlan, error) { return planner.plan(q, false) })
 	if planner.placer() != nil || q.mayFitAsIs() {
 		p, err := q.asIs()
 		if err != nil {
@@ -169,7 +166,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	}
 
 	// With victims.
-	p, err := q.planInBestDomain(planner, true)
+	p, err := planner.plan(q, true)
 	if err != nil {
 		return nil, err
 	}
@@ -266,16 +263,21 @@ func (g *Gang) member(p *Pod) bool {
 // gangQuery is one decision for a gang under way.
 type gangQuery struct {
 	*Evaluator
-	ctx     context.Context
-	cluster *Cluster
-	gang    *Gang
-	ceiling int32 // victims are below this priority, unless they are reclaimed
-	sorted  *gangFilters
-	domains []domain
-	asIs    func() (*gangPlan, error) // the plan without evictions, made once
-	coupled func() bool               // whether victims on different nodes depend on each other
-	odd     func() bool               // whether a unit may rank above the priorities of its pods
-	losses  func() [][]loss           // by node
+	ctx       context.Context
+	cluster   *Cluster
+	gang      *Gang
+	ceiling   int32 // victims are below this priority, unless they are reclaimed
+	sorted    *gangFilters
+	domains   []domain
+	asIs      func() (*gangPlan, error)    // the plan without evictions, made once
+	coupled   func() bool                  // whether victims on different nodes depend on each other
+	odd       func() bool                  // whether a unit may rank above the priorities of its pods
+	losses    func() [][]loss              // by node
+	tenancy   func() *tenancy              // the rules between tenants, which without any are those of priority
+	related   func() map[*Pod]bool         // see findRelated
+	sizes     func() [][]float64           // by member; see compareSizes
+	violating func() (map[*Pod]int, error) // see findViolating
+	problems  map[bool]*gangProblem        // with evictions and without
 
 	domain *domain   // that the planner is asked about
 	rival  *gangPlan // the best plan of the domains before it
@@ -283,6 +285,7 @@ type gangQuery struct {
 	// reclaimable narrows the potential victims while a placer is asked in a cluster with tenants.
 	reclaimable func(*Victim) bool
 
+	noSet       bool // the search over sets found no plan, though its numbers say all
 	vetoed      bool // Accept has refused a plan
 	interrupted bool // the context ended, and a hook went unasked: no plan can be trusted
 }
@@ -297,7 +300,13 @@ func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gan
 	q.odd = sync.OnceValue(func() bool {
 		return slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
 	})
-	q.losses = sync.OnceValue(q.findLosses)
+	q.losses, q.related, q.sizes = sync.OnceValue(q.findLosses), sync.OnceValue(q.findRelated), sync.OnceValue(q.findSizes)
+	q.violating, q.problems = sync.OnceValues(q.findViolating), make(map[bool]*gangProblem)
+	q.tenancy = sync.OnceValue(func() *tenancy {
+		t := e.newTenancy(ctx, c, g.Priority, g.Members...)
+		t.byCost = true
+		return t
+	})
 	return q, nil
 }
 

@@ -4,8 +4,8 @@ import "slices"
 
 // BestPlacement is the planner that looks for the placement and the victims that
 // cost least: the most members placed, then the fewest budget violations, the
-// lowest highest priority of a victim, the smallest priority sum, the fewest pods
-// and the latest start, over all victims together.
+// lowest highest priority of a victim, the lowest [Pod.Cost], the smallest priority sum, the
+// fewest pods and the latest start, over all victims together.
 //
 // It is exact, over all placements and all sets of victims, if
 //
@@ -22,13 +22,13 @@ import "slices"
 // then, for each node and number of members, the cheapest set of victims up to
 // that priority, then the best distribution of members over nodes.
 //
-// Otherwise it is a heuristic, which may miss a plan: members are placed one by one where they
-// cost least beside those before them, in their order and largest first, and the victims are
-// reprieved as GivenPlacement does it. Either way it is never worse than GivenPlacement with the
-// same Placer.
+// Otherwise, and where pods have a [Pod.Cost], it searches sets of victims for a bounded number
+// of steps, and counts how many members each set makes room for. That mostly finds the best plan,
+// and may miss one. The same input gives the same plan. Either way it is never worse than
+// GivenPlacement with the same Placer.
 //
-// If the context ends while it searches, it makes do with what it has and says
-// that the result is not exact. If it has too little, there is no decision.
+// If the context ends while it searches, it returns the best legal plan so far, which is not
+// exact. If it has none, there is no decision.
 type BestPlacement struct {
 	// Placer places the members once more where the search is not exact, and the
 	// better plan is taken. Nil is LeastAllocated with the evaluator's filters.
@@ -38,110 +38,152 @@ type BestPlacement struct {
 func (b BestPlacement) placer() Placer { return b.Placer }
 
 func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
-	given := func() (*gangPlan, error) { return GivenPlacement(b).plan(q, evict) }
-	inOrder := func(order []int, steered bool) func() (*gangPlan, error) {
-		return func() (*gangPlan, error) {
-			if steered && !q.vetoed {
-				return nil, nil
-			}
-			h := q.newHeuristic(evict)
-			h.steered = steered
-			p, err := h.oneByOne(order)
-			if err != nil {
-				return nil, err
-			}
-			return q.accepted(p), nil
+	search := func(*gangPlan) (*gangPlan, error) { return q.searchSets(evict, bestSetSteps) }
+	given := func(*gangPlan) (*gangPlan, error) { return GivenPlacement(b).plan(q, evict) }
+	switch {
+	case !evict:
+		asIs := func(*gangPlan) (*gangPlan, error) {
+			return q.asIsInBestDomain(b, func() (*gangPlan, error) { return b.asIs(q) })
 		}
+		if q.sorted.local && len(q.sorted.byKind()) == 1 {
+			return asIs(nil)
+		}
+		return q.bestOf(asIs, search)
+	case !q.cluster.hasTenants():
+		return q.bestOf(q.exactly, search, q.byMembers(true), given)
 	}
 
-	// The exact search is for the commonest kind of members.
-	kinds, listed := q.sorted.byKind(), upTo(len(q.gang.Members))
-	s := newGangSearch(q, q.sorted.commonest())
-	if evict && q.cluster.engine.table.Costly() {
-		s = nil // it adds up priorities, not costs
-	}
-	var attempts []func() (*gangPlan, error)
-	switch {
-	case s != nil && len(kinds) == 1 && !evict:
-		return s.withoutEvictions(), nil
-	case s != nil && evict && s.beaten():
-		p := q.refusal(Status{Code: Unschedulable})
-		p.exact = true
-		return p, nil
-	case s != nil && len(kinds) == 1:
-		return q.bestOf(func() (*gangPlan, error) { return q.accepted(s.best()), nil }, given, inOrder(listed, true))
-	case !evict && len(kinds) == 1:
-		return given()
-	case !evict:
-		attempts = append(attempts, given)
-	case s != nil:
-		attempts = append(attempts, s.beforeOthers, inOrder(listed, false))
-	default:
-		attempts = append(attempts, inOrder(listed, false))
-	}
-	if len(kinds) > 1 {
-		if order := q.largestFirst(q.gang.Required); !evict || !slices.Equal(order, listed) {
-			attempts = append(attempts, inOrder(order, false))
-			listed = order
-		}
-	}
-	if evict {
-		attempts = append(attempts, given, inOrder(listed, true))
+	// The default planner comes early: it is quick, so there is a plan if the context ends.
+	attempts := []gangAttempt{q.exactlyAmongTenants, func(*gangPlan) (*gangPlan, error) { return GivenPlacement{}.plan(q, true) }, search, q.byMembers(true)}
+	if b.Placer != nil {
+		attempts = append(attempts, given, func(*gangPlan) (*gangPlan, error) {
+			return q.inBestDomain(q.domains, func() (*gangPlan, error) { return q.reclaimAt(b.Placer, true) })
+		})
 	}
 	return q.bestOf(attempts...)
 }
 
-// bestOf returns the best plan of some attempts, of equals the first. It stops at one that is
-// exact, and when the context ends. An attempt but the first may have no plan.
-func (q *gangQuery) bestOf(attempts ...func() (*gangPlan, error)) (*gangPlan, error) {
-	var best *gangPlan
-	for _, attempt := range attempts {
-		p, err := attempt()
+// asIs places members in the current domain without evictions.
+func (b BestPlacement) asIs(q *gangQuery) (*gangPlan, error) {
+	given := func(*gangPlan) (*gangPlan, error) { return GivenPlacement(b).inDomain(q, false) }
+	if len(q.sorted.byKind()) > 1 {
+		return q.bestOf(given, func(*gangPlan) (*gangPlan, error) {
+			nodes, err := q.firstFit(q.cluster, make([]*Node, len(q.gang.Members)))
+			if err != nil {
+				return nil, err
+			}
+			return q.evictFor(nodes, false)
+		})
+	}
+	if s := newGangSearch(q, q.sorted.commonest()); s != nil {
+		return s.withoutEvictions(), nil
+	}
+	return given(nil)
+}
+
+// firstFit puts the members that have no node yet, the largest first, each on the first feasible
+// node of the current domain.
+func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
+	p := newPlacing(q.sorted, view, nil)
+	p.nodes = q.domain.nodes
+	for i, n := range placed {
+		if n != nil {
+			p.settle(i, n)
+		}
+	}
+	return p.placeAll(q.ctx, slices.DeleteFunc(q.largestFirst(q.gang.Required), func(i int) bool { return placed[i] != nil }))
+}
+
+// exactly is the attempt of the exact search, which is for the commonest kind of members.
+func (q *gangQuery) exactly(*gangPlan) (*gangPlan, error) {
+	if q.cluster.engine.table.Costly() || !q.sorted.local || q.coupled() {
+		return nil, nil // it adds up priorities, node by node
+	}
+	return q.inBestDomain(q.domains, func() (*gangPlan, error) {
+		s := newGangSearch(q, q.sorted.commonest())
 		switch {
-		case best != nil && q.ctx.Err() != nil:
+		case s == nil:
+			return q.refusal(Status{Code: Unschedulable}), nil
+		case s.beaten():
+			p := q.refusal(Status{Code: Unschedulable})
+			p.exact = true
+			return p, nil
+		case len(s.members) == len(q.gang.Members):
+			return q.accepted(s.best()), nil
+		}
+		return s.beforeOthers()
+	})
+}
+
+// exactlyAmongTenants is the attempt of the searches that can be exact with tenants: in a small
+// cluster, and for one member.
+func (q *gangQuery) exactlyAmongTenants(*gangPlan) (*gangPlan, error) {
+	switch {
+	case q.tenancy().small:
+		return q.inBestDomain(q.domains, q.exhaustive)
+	case len(q.gang.Members) == 1:
+		return q.byMembers(true)(nil)
+	}
+	return nil, nil
+}
+
+// A gangAttempt is one way to a plan. It is shown the best plan so far, and may return none.
+type gangAttempt func(soFar *gangPlan) (*gangPlan, error)
+
+// bestOf returns the best plan of some attempts, of equals the first. It stops at one that is
+// exact, and when the context ends.
+func (q *gangQuery) bestOf(attempts ...gangAttempt) (*gangPlan, error) {
+	var best *gangPlan
+	thorough := false
+	for _, attempt := range attempts {
+		p, err := attempt(best)
+		ended := q.ctx.Err() != nil
+		switch {
+		case err != nil && ended && best != nil:
 			return best, nil
 		case err != nil:
 			return nil, err
 		case p == nil:
-			continue
-		case p.exact:
+		case p.exact || p.free() && !q.vetoed:
+			p.exact = true
 			return p, nil
-		case best == nil || p.better(best):
+		case best == nil || p.better(best) || best.unexplained():
 			best = p
 		}
-		if q.ctx.Err() != nil {
+		if best != nil {
+			thorough = thorough || p != nil && p.thorough
+			best.thorough = thorough
+		}
+		if ended && best != nil {
 			break
 		}
 	}
 	return best, nil
 }
 
-// beforeOthers places the members of the search exactly, and then the others, largest first. If
-// these need no further victims the plan is exact: every plan for all members is one for some.
+// beforeOthers places the members of the search exactly, and then the others. If these need no
+// further victims the plan is exact: every plan for all members is one for some.
 func (s *gangSearch) beforeOthers() (*gangPlan, error) {
-	part, h := s.best(), s.newHeuristic(true)
-	victims := part.victims
-	for i, n := range part.nodes {
-		if n != nil {
-			h.settle(i, s.cluster.indexOf(n), victims)
-			victims = nil
-		}
+	p, refusal := s.best(), s.refusal(Status{Code: Unschedulable})
+	if p.placed() < len(s.members) {
+		return refusal, nil
 	}
-	if err := h.placeAll(s.largestFirst(s.gang.Required)); err != nil {
-		return nil, err
+	gone := make(map[*Pod]bool)
+	for _, pod := range (&Candidate{Victims: p.victims}).Pods() {
+		gone[pod] = true
 	}
-	if part.exact && part.placed() == len(s.members) && len(h.gone) == len(part.victims) && !slices.Contains(h.nodes, nil) {
-		// Nominated pods may hold their place against some members only, so each is tested again.
-		if _, status, _, err := s.startRuns(h.nodes, h.gone); err != nil {
-			return nil, err
-		} else if status.Fits() {
-			part.nodes = h.nodes
-			return s.accepted(part), nil
-		}
+	view := &laterView{s.cluster, make(map[*Node][]*Pod)}
+	for _, v := range p.victims {
+		view.left[v.Nodes[0]] = slices.DeleteFunc(slices.Clone(s.cluster.PodsOn(v.Nodes[0])), func(pod *Pod) bool { return gone[pod] })
 	}
-	p, err := h.whole()
-	if err != nil {
-		return nil, err
+	var err error
+	if p.nodes, err = s.firstFit(view, p.nodes); err != nil || slices.Contains(p.nodes, nil) {
+		return refusal, err
+	}
+
+	// Nominated pods may hold their place against some members only, so each is tested again.
+	if _, status, _, err := s.startRuns(p.nodes, p.victims); err != nil || !status.Fits() {
+		return refusal, err
 	}
 	return s.accepted(p), nil
 }

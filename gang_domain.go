@@ -64,29 +64,46 @@ func (d *domain) outside(nodes int) columnar.NodeSet {
 	return set
 }
 
-// planInBestDomain asks the planner about each domain and returns the best plan, of equals the
-// first. It is exact if all of them are.
-func (q *gangQuery) planInBestDomain(planner Planner, evict bool) (*gangPlan, error) {
+// asIsInBestDomain is inBestDomain for a plan without evictions.
+func (q *gangQuery) asIsInBestDomain(planner Planner, plan func() (*gangPlan, error)) (*gangPlan, error) {
+	domains := q.domains
+	if len(domains) > 1 && planner.placer() == nil {
+		domains = slices.DeleteFunc(slices.Clone(domains), func(d domain) bool { return q.mostAsIs(d) < q.gang.minCount() })
+	}
+	return q.inBestDomain(domains, func() (*gangPlan, error) {
+		p, err := plan()
+		if err != nil {
+			return nil, err
+		}
+		return q.withinLimits(p)
+	})
+}
+
+// inBestDomain makes each of the domains the current one, and returns the best of their plans, of
+// equals the first. It is exact if all of them are, and they are all that could have one.
+func (q *gangQuery) inBestDomain(domains []domain, plan func() (*gangPlan, error)) (*gangPlan, error) {
 	q.rival = nil
 	exact := true
-	for i := range q.domains {
+	for i := range domains {
 		if q.rival != nil && q.ctx.Err() != nil {
 			exact = false
 			break
 		}
-		q.domain = &q.domains[i]
-		if !evict && len(q.domains) > 1 && planner.placer() == nil && q.mostAsIs() < q.gang.minCount() {
-			continue
+		q.domain = &domains[i]
+		p, err := plan()
+		if err != nil && q.rival != nil && q.ctx.Err() != nil {
+			exact = false
+			break
 		}
-		p, err := planner.plan(q, evict)
 		if err != nil {
 			return nil, err
 		}
-		if len(p.victims) == 0 && p.placed() == len(p.nodes) && !q.interrupted {
+		if p.free() && !q.interrupted {
 			p.exact = !q.vetoed // nothing is better
 			return p, nil
 		}
-		if exact = exact && p.exact; q.rival == nil || p.better(q.rival) {
+		exact = exact && p.exact
+		if q.rival == nil || p.better(q.rival) {
 			q.rival = p
 		}
 	}
@@ -104,16 +121,16 @@ func (q *gangQuery) planInBestDomain(planner Planner, evict bool) (*gangPlan, er
 	return q.rival, nil
 }
 
-// mostAsIs bounds how many members the domain takes without evictions, by free resources.
-func (q *gangQuery) mostAsIs() int {
-	if !q.sorted.local || !q.sorted.resources {
+// mostAsIs bounds how many members a domain takes without evictions, by free resources.
+func (q *gangQuery) mostAsIs(d domain) int {
+	if !q.sorted.builtin || !q.sorted.resources {
 		return len(q.gang.Members)
 	}
 	e, most := q.cluster.compiled(), 0
-	for _, members := range q.sorted.byKind() {
+	for _, members := range listByFirst(q.sorted.alike) {
 		demands, _, _ := e.demandsOf(q.gang.Members[members[0]], nil, nil)
 		left := int64(len(members))
-		for _, i := range q.domain.indices {
+		for _, i := range d.indices {
 			fit := left
 			for _, d := range demands {
 				if free := e.table.Free(i, d.Dim); free < d.Amount {
@@ -134,10 +151,5 @@ func (q *gangQuery) mostAsIs() int {
 
 // mayFitAsIs reports false if free resources show that no domain takes all members.
 func (q *gangQuery) mayFitAsIs() bool {
-	for i := range q.domains {
-		if q.domain = &q.domains[i]; q.mostAsIs() == len(q.gang.Members) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(q.domains, func(d domain) bool { return q.mostAsIs(d) == len(q.gang.Members) })
 }

@@ -20,13 +20,19 @@ type gangFilters struct {
 	local  bool
 	onNode [][]nodeStatuser // by member: custom filters that look at the node alone
 	// kinds has, for each member, the first member that the filters cannot tell from it.
+	// Unless they are local, each is a kind of its own.
 	kinds []int
+	// builtin says that all filters that need dry runs are this package's.
+	builtin bool
+	// alike is kinds as the built-in filters and custom node filters see them, local or not.
+	alike []int
 }
 
 // newGangFilters classifies the filters.
 func newGangFilters(ctx context.Context, filters []Filter, g *Gang, view View) (*gangFilters, error) {
 	f := &gangFilters{sortedFilters: sortFilters(filters), gang: g}
 	f.onNode, f.kinds, f.local = make([][]nodeStatuser, len(g.Members)), upTo(len(g.Members)), true
+	f.alike, f.builtin = upTo(len(g.Members)), true
 	concerned := make([]bool, len(f.own))
 	for i, m := range g.Members {
 		var active activeFilters
@@ -38,6 +44,9 @@ func newGangFilters(ctx context.Context, filters []Filter, g *Gang, view View) (
 		}
 		for k, p := range active.prepared {
 			concerned[k] = concerned[k] || p != nil
+			if _, onNode := p.(nodeStatuser); p != nil && !onNode && !isTopologyFilter(f.own[k]) {
+				f.builtin = false
+			}
 		}
 		f.onNode[i], f.local = active.onNode, f.local && !active.dryRun
 	}
@@ -48,10 +57,10 @@ func newGangFilters(ctx context.Context, filters []Filter, g *Gang, view View) (
 		concerned = concerned[1:]
 		return x
 	})
-	if !f.local {
-		return f, nil // each member is a kind of its own
+	if f.local {
+		f.kinds = f.alike
 	}
-	return f, f.findKinds(ctx, view.Nodes())
+	return f, f.findAlike(ctx, view)
 }
 
 // replaceOwn returns the filters with each one that the engine does not compute replaced, or
@@ -73,10 +82,14 @@ func replaceOwn(filters []Filter, replace func(Filter) Filter) []Filter {
 	return list
 }
 
-// findKinds groups the members that are alike. Custom node filters may read anything of a pod, so
+// findAlike groups the members that are alike. Custom node filters may read anything of a pod, so
 // members are compared by the nodes that these reject.
-func (f *gangFilters) findKinds(ctx context.Context, nodes []*Node) error {
-	members := f.gang.Members
+func (f *gangFilters) findAlike(ctx context.Context, view View) error {
+	members, nodes := f.gang.Members, view.Nodes()
+	var keys map[string]bool
+	if !f.local {
+		keys = labelsRead(members, view)
+	}
 	custom := f.ownRules || slices.ContainsFunc(f.onNode, func(l []nodeStatuser) bool { return len(l) > 0 })
 	rejected := make([]columnar.NodeSet, len(members))
 	var firsts []int
@@ -91,11 +104,13 @@ func (f *gangFilters) findKinds(ctx context.Context, nodes []*Node) error {
 			}
 			rejected[i].Set(j, rejects)
 		}
-		k := slices.IndexFunc(firsts, func(k int) bool { return alike(members[k], m) && slices.Equal(rejected[k], rejected[i]) })
+		k := slices.IndexFunc(firsts, func(k int) bool {
+			return alike(members[k], m) && slices.Equal(rejected[k], rejected[i]) && (f.local || sameLabels(members[k], m, keys))
+		})
 		if k < 0 {
 			firsts = append(firsts, i)
 		} else {
-			f.kinds[i] = firsts[k]
+			f.alike[i] = firsts[k]
 		}
 	}
 	return nil
@@ -108,9 +123,12 @@ func alike(a, b *Pod) bool {
 }
 
 // byKind lists the members of each kind, the kinds in the order of their first members.
-func (f *gangFilters) byKind() [][]int {
-	lists := make([][]int, len(f.kinds))
-	for i, first := range f.kinds {
+func (f *gangFilters) byKind() [][]int { return listByFirst(f.kinds) }
+
+// listByFirst lists the members that have the same first member.
+func listByFirst(firsts []int) [][]int {
+	lists := make([][]int, len(firsts))
+	for i, first := range firsts {
 		lists[first] = append(lists[first], i)
 	}
 	return slices.DeleteFunc(lists, func(l []int) bool { return l == nil })

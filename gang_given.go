@@ -18,9 +18,12 @@ import (
 // Members that the placer does not place, or that do not fit where it places them,
 // even with all victims gone, are left out, as long as MinCount remain.
 //
-// With filters that look at one node and members of one priority only pods on the nodes
-// used are tested, each against its own node alone. No other pod can be in the
-// way, so the result is the same.
+// With the built-in filters and members of one priority, only the pods on the nodes used and those
+// that the members' constraints concern are tested. No other pod can be in the way, so the result
+// is the same.
+//
+// In a cluster with tenants and without a Placer, it is the search of [BestPlacement] with fewer
+// steps.
 type GivenPlacement struct {
 	// Placer places the members. Nil is LeastAllocated with the evaluator's filters.
 	Placer Placer
@@ -29,6 +32,21 @@ type GivenPlacement struct {
 func (g GivenPlacement) placer() Placer { return g.Placer }
 
 func (g GivenPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
+	inDomain := func() (*gangPlan, error) { return g.inDomain(q, evict) }
+	switch {
+	case !evict:
+		return q.asIsInBestDomain(g, inDomain)
+	case !q.cluster.hasTenants():
+		return q.inBestDomain(q.domains, inDomain)
+	case g.Placer != nil:
+		return q.inBestDomain(q.domains, func() (*gangPlan, error) { return q.reclaimAt(g.Placer, false) })
+	}
+	search := func(*gangPlan) (*gangPlan, error) { return q.searchSets(true, defaultSetSteps) }
+	return q.bestOf(search, q.byMembers(false))
+}
+
+// inDomain is kube-scheduler's method in the current domain.
+func (g GivenPlacement) inDomain(q *gangQuery, evict bool) (*gangPlan, error) {
 	// The placer sees the cluster that the members would find.
 	var view View = q.cluster
 	if evict || q.gang.Within != "" {
@@ -52,7 +70,7 @@ func (g GivenPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 func (q *gangQuery) place(placer Placer, view View) ([]*Node, error) {
 	if placer == nil {
 		placer = func(ctx context.Context, view View, _ *Gang) ([]*Node, error) {
-			return newPlacing(q.sorted, view, (*placing).shareLeft).placeAll(ctx)
+			return newPlacing(q.sorted, view, (*placing).shareLeft).placeAll(ctx, upTo(len(q.gang.Members)))
 		}
 	}
 	nodes, err := placer(q.ctx, view, q.gang)
@@ -114,15 +132,15 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 			used[n] = true
 		}
 	}
-	local := q.sorted.local && samePriority(q.gang.Members)
+	narrow := q.bySums()
 
 	// All that the members can want gone goes, and the members are tested.
 	var victims []*Victim
 	concerned := func(v *Victim) bool {
-		return !local || slices.ContainsFunc(v.Nodes, func(n *Node) bool { return used[n] })
+		return !narrow || slices.ContainsFunc(v.Nodes, func(n *Node) bool { return used[n] }) || q.reaches(v)
 	}
 	if evict {
-		victims = q.potentialVictims(used, local)
+		victims = q.potentialVictims(used, narrow)
 	}
 
 	// Where budgets are respected, those that they protect stay from the beginning.
@@ -136,7 +154,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 
 	// By sums where these are all there is to it; dry runs give the reasons where they
 	// say no.
-	if local {
+	if narrow && q.sorted.local {
 		rooms := q.newRooms(p.nodes)
 		for _, v := range gone {
 			rooms.change(v, -1)
@@ -158,7 +176,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 		return false, nil
 	}
 	q.traceRemoved(p, gone)
-	return true, reprieveFor(q, p, timedTrial{runs, q.ctx}, victims, concerned)
+	return true, reprieveFor(q, p, q.trialOf(p.nodes, runs, gone), victims, concerned)
 }
 
 // samePriority reports whether all pods have one priority: then the same nominated
@@ -173,16 +191,20 @@ func keep(victims []*Victim, pass func(*Victim) bool) []*Victim {
 }
 
 // potentialVictims returns the units that count at a placement, in the order in
-// which budgets are charged for equals. Those with pods on the nodes used can be
+// which budgets are charged for equals. Those on the nodes used, and related pods, can be
 // in the way; if others cannot, of them only those that budgets cover count:
 // budgets are charged over the whole cluster, as in kube-scheduler.
-func (q *gangQuery) potentialVictims(used map[*Node]bool, local bool) []*Victim {
+func (q *gangQuery) potentialVictims(used map[*Node]bool, narrow bool) []*Victim {
 	c := q.cluster
-	if !local || q.Compare != nil {
+	if !narrow || q.Compare != nil {
 		return q.victims()
 	}
+	related := make(map[string]bool)
+	for p := range q.related() {
+		related[p.NodeName] = true
+	}
 	return q.gather(func(i int) []*Victim {
-		if used[c.Nodes()[i]] {
+		if n := c.nodes[i]; used[n] || related[n.Name] {
 			return c.victimsAt(i)
 		}
 		return c.coveredAt(i)

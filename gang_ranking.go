@@ -64,13 +64,9 @@ func (q *gangQuery) findLosses() [][]loss {
 	}
 	victims := q.gather(list)
 	sortByImportance(victims, q.comparison())
-	violating, _ := c.classify(victims)
-	violations := make(map[*Pod]int32, len(violating)) // by first pod
-	for _, v := range violating {
-		violations[v.Victim.Pods[0]] = int32(v.Pods)
-	}
+	violations := c.violatingPods(victims)
 	lossOf := func(v *Victim, unit int32) loss {
-		return loss{v.Priority, int32(len(v.Pods)), violations[v.Pods[0]], unit, v.Kind}
+		return loss{v.Priority, int32(len(v.Pods)), int32(violations[v.Pods[0]]), unit, v.Kind}
 	}
 
 	losses := make([][]loss, len(c.nodes))
@@ -97,7 +93,7 @@ func (q *gangQuery) findLosses() [][]loss {
 			if ref < 0 {
 				slab = append(slab, lossOf(c.victimIn(c.compiled().units[^ref]), ^ref))
 			} else {
-				slab = append(slab, loss{priority, 1, violations[c.pods.at(ref).pod], none, KindPod})
+				slab = append(slab, loss{priority, 1, int32(violations[c.pods.at(ref).pod]), none, KindPod})
 			}
 		}
 		losses[i] = slab[from:]

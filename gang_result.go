@@ -182,6 +182,7 @@ type gangPlan struct {
 	cost       *score.Plan // in a cluster with tenants, of a plan that starts
 	borrowings []Borrowing
 	exact      bool
+	thorough   bool   // the search over sets knew all that matters: placing one by one would do no better
 	given      bool   // what a given placement costs
 	status     Status // why no more members could be placed
 }
@@ -200,6 +201,12 @@ func (p *gangPlan) placed() int {
 func (p *gangPlan) starts() bool {
 	return p.placed() >= p.gang.minCount() && !slices.Contains(p.nodes[:p.gang.Required], nil)
 }
+
+// free reports whether all members are placed without victims. No plan is better.
+func (p *gangPlan) free() bool { return len(p.victims) == 0 && p.placed() == len(p.nodes) }
+
+// unexplained reports whether the plan is a refusal without a reason.
+func (p *gangPlan) unexplained() bool { return !p.starts() && len(p.status.Reasons) == 0 }
 
 // refuse says in a result that too few members could be placed, and why each
 // was not.

@@ -70,7 +70,7 @@ func newGangSearch(q *gangQuery, members []int) *gangSearch {
 		n := gangNode{index: i, most: s.perNode(node, beyond)}
 		rejected, err := f.rejects(members[0], node)
 		if err != nil || q.ctx.Err() != nil {
-			return nil // the heuristic reports it
+			return nil // another attempt reports it
 		}
 		if n.most == 0 || rejected || s.blocked(node) {
 			continue
@@ -228,9 +228,8 @@ func (s *gangSearch) withoutEvictions() *gangPlan {
 
 // leaveOut says why the members from one on are not placed.
 func (s *gangSearch) leaveOut(p *gangPlan, from int) {
-	const short = "no node has room for more members"
 	for _, i := range s.members[from:] {
-		p.refused(i, short, Status{Code: Unschedulable, Reasons: []string{short}})
+		p.refused(i, noRoom, Status{Code: Unschedulable, Reasons: []string{noRoom}})
 	}
 }
 

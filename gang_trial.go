@@ -8,7 +8,7 @@ import (
 // A trial of a placement says whether the members fit where they are placed, while
 // victims go and come back. Members without a node take no part.
 //
-// There are two. gangRuns serves every filter by dry runs, and says which member is
+// There are two, which splitTrial combines. gangRuns serves every filter by dry runs, and says which member is
 // refused. gangRooms serves the built-in ones by one sum a node; docs/gangs.md says
 // why that is enough. A placement that gangRooms refuses is tried by gangRuns, for
 // the reasons.
@@ -56,6 +56,9 @@ func (q *gangQuery) startRun(i int, nodes []*Node, gone []*Victim) (fitTest, err
 	// First the victims go, wherever they run: a filter may look at all nodes.
 	test := fitTest{node: n, run: run, nominated: q.holding(m, n)}
 	for _, v := range gone {
+		if !q.reaches(v) && !slices.Contains(v.Nodes, n) {
+			continue
+		}
 		if !q.sorted.local && q.ctx.Err() != nil {
 			return fitTest{}, context.Cause(q.ctx)
 		}
@@ -112,6 +115,55 @@ func (t gangRuns) fits() (Status, error) {
 		}
 	}
 	return Status{}, nil
+}
+
+// bySums reports whether gangRooms tells all that the members' own nodes have to say.
+func (q *gangQuery) bySums() bool { return q.sorted.builtin && samePriority(q.gang.Members) }
+
+// trialOf returns the quickest trial for a placement, given its dry runs without some victims.
+func (q *gangQuery) trialOf(nodes []*Node, runs gangRuns, gone []*Victim) trial {
+	timed := timedTrial{runs, q.ctx}
+	if !q.bySums() {
+		return timed
+	}
+	rooms := q.newRooms(nodes)
+	for _, v := range gone {
+		rooms.change(v, -1)
+	}
+	return &splitTrial{query: q, rooms: rooms, runs: timed}
+}
+
+// splitTrial tests every victim by sums, and by dry runs only those that reach other nodes. The
+// dry runs never get the others back, so they may see too much free; the sums do not.
+type splitTrial struct {
+	query   *gangQuery
+	rooms   *gangRooms
+	runs    trial
+	changed bool   // the dry runs have, since they were asked
+	status  Status // their last answer
+}
+
+func (t *splitTrial) add(v *Victim) error    { return t.move(v, +1, t.runs.add) }
+func (t *splitTrial) remove(v *Victim) error { return t.move(v, -1, t.runs.remove) }
+
+func (t *splitTrial) move(v *Victim, sign int64, inRuns func(*Victim) error) error {
+	t.rooms.change(v, sign)
+	if !t.query.reaches(v) {
+		return nil
+	}
+	t.changed = true
+	return inRuns(v)
+}
+
+func (t *splitTrial) fits() (status Status, err error) {
+	if t.changed {
+		t.status, err = t.runs.fits()
+		t.changed = false
+	}
+	if err != nil || !t.status.Fits() {
+		return t.status, err
+	}
+	return t.rooms.fits()
 }
 
 // timedTrial is a trial that ends with its context: dry runs may be asked about every pod of the

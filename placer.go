@@ -30,8 +30,8 @@ type Placer func(ctx context.Context, view View, g *Gang) ([]*Node, error)
 // pods of it; then fewer pods in all; then, victim by victim, the lower kind and
 // the fewer pods; then fewer victims.
 //
-// It takes O(members × nodes) with filters that look at one node and members that are
-// alike to them. Other filters are asked anew for every member and node, with all
+// It takes O(members × nodes) with the built-in filters and members that are alike to them. Custom
+// filters that need dry runs are asked again for every member and node, with all
 // members before in place: O(members² × nodes).
 func LeastAllocated(filters ...Filter) Placer { return memberByMember(filters, (*placing).shareLeft) }
 
@@ -51,7 +51,7 @@ func memberByMember(filters []Filter, score func(p *placing, node int, m *Pod) f
 		if err != nil {
 			return nil, err
 		}
-		return newPlacing(sorted, view, score).placeAll(ctx)
+		return newPlacing(sorted, view, score).placeAll(ctx, upTo(len(g.Members)))
 	}
 }
 
@@ -60,10 +60,14 @@ type placing struct {
 	view    View
 	filters *gangFilters
 	gang    *Gang
-	nodes   []*Node // that members may go to
-	placed  []*Node // by member
-	score   func(p *placing, node int, m *Pod) float64
-	ranking *ranking // nil: all nodes are of one rank
+	nodes   []*Node                                    // that members may go to
+	placed  []*Node                                    // by member
+	score   func(p *placing, node int, m *Pod) float64 // nil: the first feasible node is taken
+	ranking *ranking                                   // nil: all nodes are of one rank
+	order   []int                                      // the members that are placed
+	// start is the node that is tried first. Under affinity few are feasible, and one that is found
+	// early spares testing all that rank behind it; that of the member before is a good guess.
+	start int
 
 	// For the member in turn; they hold on while members are of one kind.
 	prepared Prepared
@@ -74,6 +78,8 @@ type placing struct {
 type testedNode struct {
 	run         DryRun  // nil: it has not begun
 	cpu, memory int64   // taken
+	members     int     // how many of placing.order the dry run has heard of
+	never bool // it stays infeasible for alike members: none can go where it would attract the next
 	known       bool    // score is up to date
 	score       float64 // -1 if the node is infeasible
 }
@@ -92,97 +98,120 @@ func newPlacing(filters *gangFilters, view View, score func(*placing, int, *Pod)
 	return p
 }
 
-func (p *placing) placeAll(ctx context.Context) ([]*Node, error) {
-	for i, m := range p.gang.Members {
-		err := p.place(ctx, i)
+// placeAll places members in an order.
+func (p *placing) placeAll(ctx context.Context, order []int) ([]*Node, error) {
+	for k, i := range order {
+		var err error
+		if f := p.filters; k == 0 || !f.builtin || f.alike[i] != f.alike[order[k-1]] {
+			p.prepared, err = f.prepareBeside(p.gang.Members[i], p.view, p.placed)
+			clear(p.tested)
+		}
+		if err == nil {
+			err = p.place(ctx, i)
+		}
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("member %s: %w", m, err)
+			return nil, fmt.Errorf("member %s: %w", p.gang.Members[i], err)
 		}
 	}
 	return p.placed, nil
 }
 
-// place finds a node for member i, if there is one.
-func (p *placing) place(ctx context.Context, i int) (err error) {
+// place finds a node for member i, if there is one. A node is tested only if its rank leaves it a
+// chance.
+func (p *placing) place(ctx context.Context, i int) error {
 	m := p.gang.Members[i]
-	if i == 0 || p.filters.kinds[i] != p.filters.kinds[i-1] {
-		if p.prepared, err = p.filters.prepareBeside(m, p.view, p.placed); err != nil {
-			return err
-		}
-		clear(p.tested)
-	}
 	at, nominated := none, nominationIn(p.view, m)
-	for j, n := range p.nodes {
-		preferred := nominated != "" && n.Name == nominated
+	for k := range p.nodes {
+		j := k + p.start
+		if j >= len(p.nodes) {
+			j -= len(p.nodes)
+		}
+		preferred := p.score == nil || nominated != "" && p.nodes[j].Name == nominated
 		rank := 0
 		if at != none && p.ranking != nil && !preferred {
 			rank = p.ranking.compare(j, at)
 		}
-		t := &p.tested[j]
 		if rank > 0 {
 			continue
 		}
-		if !t.known {
+		t := &p.tested[j]
+		if stale := !p.filters.local && !t.never && t.members < len(p.order); stale || !t.known {
 			if err := cmp.Or(ctx.Err(), p.test(j, m)); err != nil {
 				return err
 			}
 		}
-		if t.score >= 0 && (at == none || preferred || rank < 0 || t.score > p.tested[at].score) {
-			if at = j; preferred {
-				break
-			}
+		if t.score < 0 {
+			continue
+		}
+		if preferred {
+			at = j
+			break
+		}
+		if at == none || rank < 0 || t.score > p.tested[at].score || t.score == p.tested[at].score && j < at {
+			at = j
 		}
 	}
 	if at == none {
 		return nil
 	}
-	p.placed[i] = p.nodes[at]
+	p.settle(i, p.nodes[at])
+	p.tested[at].known = false
 	if p.ranking != nil {
 		p.ranking.condemn(at)
-	}
-	t := &p.tested[at]
-	t.known = false
-	t.count(m)
-	return t.run.Add(m, p.nodes[at])
-}
-
-// begin starts the dry run of a node, with the members placed so far.
-func (p *placing) begin(j int) (err error) {
-	t, n := &p.tested[j], p.nodes[j]
-	if t.run, err = p.prepared.Begin(n); err != nil {
-		return err
-	}
-	for _, x := range p.view.PodsOn(n) {
-		t.count(x)
-	}
-	for k, on := range p.placed {
-		if on == n {
-			t.count(p.gang.Members[k])
-		}
-		if on == n || on != nil && !p.filters.local {
-			if err := t.run.Add(p.gang.Members[k], on); err != nil {
-				return err
-			}
+		if p.filters.builtin && !p.filters.local {
+			p.start = at
 		}
 	}
 	return nil
 }
 
-// test finds out whether a node takes a member, and scores it. The nominations of members hold no
-// place.
-func (p *placing) test(j int, m *Pod) error {
+func (p *placing) settle(member int, n *Node) {
+	p.placed[member], p.order = n, append(p.order, member)
+}
+
+// catchUp begins the dry run of a node if need be, and adds the members that it has not heard of.
+func (p *placing) catchUp(j int) (err error) {
 	t, n := &p.tested[j], p.nodes[j]
 	if t.run == nil {
-		if err := p.begin(j); err != nil {
+		if t.run, err = p.prepared.Begin(n); err != nil {
 			return err
 		}
+		for _, x := range p.view.PodsOn(n) {
+			t.count(x)
+		}
 	}
+	for _, i := range p.order[t.members:] {
+		m, on := p.gang.Members[i], p.placed[i]
+		if on == n {
+			t.count(m)
+		}
+		if on == n || !p.filters.local {
+			if err := t.run.Add(m, on); err != nil {
+				return err
+			}
+		}
+	}
+	t.members = len(p.order)
+	return nil
+}
+
+// test finds out whether a node is feasible for a member, and scores it. The nominations of members
+// hold no place.
+func (p *placing) test(j int, m *Pod) error {
+	if err := p.catchUp(j); err != nil {
+		return err
+	}
+	t, n := &p.tested[j], p.nodes[j]
 	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(holding(p.view, p.view.NominatedTo(n.Name), m), p.gang.member)}
 	status, err := test.fits()
-	if t.known, t.score = true, -1; err == nil && status.Fits() {
+	t.known, t.score = true, 0
+	t.never = status.Code == Unresolvable && len(test.nominated) == 0
+	if err != nil || !status.Fits() {
+		t.score = -1
+	} else if p.score != nil {
 		t.score = p.score(p, j, m)
 	}
 	return err

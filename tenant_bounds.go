@@ -225,25 +225,18 @@ func (b *nodeBounds) read(node int) {
 			x := &table.Unit(^ref).Cost
 			id, cost = u.members[0], score.Plan{Top: x.Highest, Sum: x.Sum, Pods: x.Pods, Start: x.Start}
 		}
-		access := b.tenancy.accessTo(id)
-		if access == accessNone || priority >= b.ceilingFor(access) {
+		if !b.tenancy.inQuestion(id, priority) {
 			continue
 		}
 		if ref >= 0 {
 			cost = score.PlanOfPod(priority, table.Start(node, i))
 		}
-		if b.add(id, access, cost, ref >= 0) {
+		if b.add(id, b.tenancy.accessTo(id), cost, ref >= 0) {
 			for _, d := range b.demands {
 				b.amounts = append(b.amounts, table.Request(node, i, d.Dim))
 			}
 		}
 	}
-}
-
-// ceilingFor returns the priority that victims with that access have to be below, by rule 4.
-func (b *nodeBounds) ceilingFor(a access) int32 {
-	reclaims := a != accessOwn && b.tenancy.plan.standing == inQuota
-	return ceiling(b.tenancy.priority, b.tenancy.evaluator.AnyPriority || reclaims)
 }
 
 // readElastic gathers the pods of an elastic group one by one, which costs no more than its end.

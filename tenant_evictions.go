@@ -96,8 +96,9 @@ func (t *tenancy) request(sign int64, members ...*Pod) {
 }
 
 // surveyLeaves finds the access to every leaf. A search begins with it, after request: evictions
-// that it takes and releases do not change whose pods are in question.
-func (t *tenancy) surveyLeaves() {
+// that it takes and releases do not change whose pods are in question. Unless it is
+// thorough, it gives up on claims that are far out of reach.
+func (t *tenancy) surveyLeaves(thorough bool) {
 	for q := range t.leaves {
 		l := &t.leaves[q]
 		if l.access = accessOwn; q == t.plan.home || t.plan.after.Inner(q) || t.plan.after.ByPriority(q) {
@@ -115,7 +116,7 @@ func (t *tenancy) surveyLeaves() {
 			l.access, l.barred = accessNone, breach{rule: ruleBorrowed, queue: within}
 		case !claim.found():
 			l.access = accessReclaim
-		case t.small || claim.excess/2 <= t.plan.requested[claim.resource]:
+		case thorough || claim.excess/2 <= t.plan.requested[claim.resource]:
 			l.access = accessIfClaims
 		default: // earning the claim would take many more victims than making room
 			l.access, l.barred, t.narrowed = accessNone, claim, true
@@ -145,6 +146,13 @@ func (t *tenancy) accessTo(id int32) access {
 		return accessReclaim
 	}
 	return t.leaves[q].access
+}
+
+// inQuestion reports whether access and priority leave a bound pod a possible victim.
+func (t *tenancy) inQuestion(id, priority int32) bool {
+	a := t.accessTo(id)
+	reclaims := a != accessOwn && t.plan.standing == inQuota
+	return a != accessNone && priority < ceiling(t.priority, t.evaluator.AnyPriority || reclaims)
 }
 
 func (t *tenancy) accessBy(e *eviction) access {
@@ -253,6 +261,14 @@ func (t *tenancy) appendPod(list []*eviction, id int32) []*eviction {
 	if t.accessTo(id) == accessNone {
 		return list
 	}
+	if e := t.evictionOf(id); e != nil {
+		return append(list, e)
+	}
+	return list
+}
+
+// evictionOf returns the eviction of a plain pod, nil if rule 4 protects it.
+func (t *tenancy) evictionOf(id int32) *eviction {
 	e, known := t.ofPod[id]
 	if !known {
 		c := t.cluster
@@ -261,10 +277,7 @@ func (t *tenancy) appendPod(list []*eviction, id int32) []*eviction {
 		}
 		t.ofPod[id] = e
 	}
-	if e == nil {
-		return list
-	}
-	return append(list, e)
+	return e
 }
 
 // appendUnit appends the evictions of a unit that may be taken.
@@ -399,6 +412,13 @@ func (t *tenancy) reset(evictions []*eviction) {
 	for _, e := range evictions {
 		t.take(e)
 	}
+}
+
+// clear empties the plan of members and victims.
+func (t *tenancy) clear() {
+	t.reset(nil)
+	t.plan.after.Add(t.plan.home, t.plan.requested, -1)
+	clear(t.plan.requested)
 }
 
 // victimsOf returns the victims of evictions, most important first.

@@ -18,9 +18,9 @@ var errOutOfSteps = errors.New("the search ran out of steps")
 // exhaustive goes through all plans: the most members first, for each set of members every set of
 // victims that could be the best, and for each of those the placements. If the steps run out it
 // returns the best plan so far, not exact.
-func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
-	q, t := g.q, g.t
-	defer g.clear()
+func (q *gangQuery) exhaustive() (*gangPlan, error) {
+	t := q.tenancy()
+	defer t.clear()
 	room := &anyPlacement{q: q, steps: exhaustiveSteps}
 	if err := room.begin(); err != nil {
 		return nil, err
@@ -28,11 +28,11 @@ func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
 	var best *tenantSearch
 	p := q.newPlan()
 	try := func(members []int) error {
-		g.clear()
+		t.clear()
 		for _, i := range members {
 			t.request(+1, q.gang.Members[i])
 		}
-		t.surveyLeaves()
+		t.surveyLeaves(true)
 		room.members = members
 		s := t.newSearch(room, score.Plan.Compare, smallClusterSteps)
 		s.nearby, s.monotone = t.pool(quota.None), q.sorted.local
@@ -61,9 +61,9 @@ func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
 	if err != nil && !errors.Is(err, errOutOfSteps) {
 		return nil, err
 	}
-	g.clear()
+	t.clear()
 	if best == nil { // placing one by one has the reasons
-		explained, failure := g.oneByOne(upTo(len(p.nodes)), nil, false)
+		explained, failure := q.oneByOne(memberPlan{order: upTo(len(p.nodes)), best: true})
 		if failure == nil {
 			explained.exact = err == nil && !explained.starts() && !q.vetoed
 		}
@@ -79,7 +79,7 @@ func (g *tenantPlanner) exhaustive() (*gangPlan, error) {
 	}
 	t.reset(best.best)
 	p.exact = err == nil
-	return g.finish(p), nil
+	return q.finish(p)
 }
 
 // eachChoice calls try with each set of so many members that extends the chosen ones by members

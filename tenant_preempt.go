@@ -27,7 +27,7 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 		t.reordered = !slices.Equal(leadingCriteria(e.Orders), best.Default)
 		t.byCost = slices.Contains(leadingCriteria(e.Orders), best.Cost)
 		t.request(+1, preemptor)
-		t.surveyLeaves()
+		t.surveyLeaves(t.small)
 		return t
 	}
 	a := &podArbiter{fixed: begin()}

@@ -235,6 +235,33 @@ func (p *tenantPlan) goesOver() breach {
 	return breach{}
 }
 
+// allows reports whether rule 6 would hold with one more eviction, and rule 5 could.
+func (p *tenantPlan) allows(e *eviction) bool {
+	if e.leaving || e.queue == p.home {
+		return true
+	}
+	if e.foreign() && p.standing == inQuota && !p.asksAny() {
+		return false
+	}
+	p.after.Add(e.queue, e.freed, -1)
+	defer p.after.Add(e.queue, e.freed, +1)
+	unborrowed := func(o *eviction) bool {
+		shares := o.foreign() && p.after.Contains(o.side[len(o.side)-1], e.queue)
+		return shares && slices.ContainsFunc(o.side, func(q int) bool { return !p.overWith(q, o.unit) })
+	}
+	return !unborrowed(e) && !slices.ContainsFunc(p.evictions, unborrowed)
+}
+
+// breach returns the first of rules 2, 3, 5, 6 and 7 that the plan breaks.
+func (p *tenantPlan) breach() breach {
+	for _, e := range p.evictions {
+		if b := e.minimum(); b.found() {
+			return b
+		}
+	}
+	return cmp.Or(p.borrowed(), p.unmet())
+}
+
 // unmet returns the first breach that further victims could fix. They cannot fix one of rules 3, 4
 // and 6.
 func (p *tenantPlan) unmet() breach { return cmp.Or(p.limit(), p.claim(), p.stay()) }

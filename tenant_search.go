@@ -392,11 +392,14 @@ func (s *tenantSearch) minimize() {
 		changed = false
 		for _, e := range slices.Backward(s.tenancy.inOrder(s.unsettled())) {
 			s.spare(e)
-			if !s.tenancy.plan.unmet().found() && s.fits() || e.ends() && s.shrink(e.group) {
-				changed = true
-			} else {
+			spared := s.suffices()
+			if !spared && e.ends() {
+				spared = s.shrink(e.group)
+			}
+			if !spared {
 				s.evict(e)
 			}
+			changed = changed || spared
 		}
 	}
 }
@@ -436,8 +439,34 @@ func (s *tenantSearch) shrink(g *elasticGroup) bool {
 	for i, e := range g.singles {
 		e.excluded = excluded[i]
 	}
-	if s.err = cmp.Or(s.err, sub.err); sub.found {
+	s.err = cmp.Or(s.err, sub.err)
+	if sub.found {
 		s.adopt(sub.best)
 	}
-	return sub.found
+	return sub.found || sub.cut && s.shrinkByReprieve(g)
 }
+
+// shrinkByReprieve is shrink for a group with too many sets of pods: it takes them all, and puts
+// back as many as it can, the most important first.
+func (s *tenantSearch) shrinkByReprieve(g *elasticGroup) bool {
+	t := s.tenancy
+	before := slices.Clone(t.plan.evictions)
+	singles := t.inOrder(slices.Clone(g.singles))
+	for _, e := range singles {
+		s.evict(e)
+	}
+	for _, e := range slices.Backward(singles) {
+		s.spare(e)
+		if !s.suffices() {
+			s.evict(e)
+		}
+	}
+	if !t.plan.breach().found() && s.fits() {
+		return true
+	}
+	s.adopt(before)
+	return false
+}
+
+// suffices reports whether the victims so far leave nothing unmet.
+func (s *tenantSearch) suffices() bool { return !s.tenancy.plan.unmet().found() && s.fits() }

@@ -81,7 +81,7 @@ func TestLayers(t *testing.T) {
 // the same signature.
 func TestNothingIsHidden(t *testing.T) {
 	t.Chdir(root)
-	for _, folder := range []string{".", "internal/columnar", "internal/best", "internal/cover"} {
+	for _, folder := range []string{".", "internal/columnar", "internal/best", "internal/cover", "internal/victimset"} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))
 		if err != nil {
 			t.Fatal(err)

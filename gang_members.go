@@ -1,0 +1,308 @@
+package preemption
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"example.com/preemption/internal/score"
+)
+
+// Placing members one by one, each where it adds least to a plan that is legal at every step. That
+// charges a victim to one member although it may make room for many. So it serves only what
+// counting cannot state: custom filters, constraints towards running pods, many kinds of members,
+// Accept and custom placers. It also says why a member has no place.
+
+// A memberPlan is a way to do so.
+type memberPlan struct {
+	order   []int
+	at      []*Node // by member; nil: any node of the domain
+	best    bool    // each gets its best victims, not the first
+	steered bool    // Accept is asked at every step
+}
+
+// domainsToExplain is how many domains are tried member by member where the search over sets, with
+// all that matters in its numbers, has found no plan. That is mostly for the reasons.
+const domainsToExplain = 8
+
+// byMembers returns the attempt that places members one by one, unless the plan so far is thorough.
+func (q *gangQuery) byMembers(best bool) gangAttempt {
+	return func(soFar *gangPlan) (*gangPlan, error) {
+		if soFar != nil && soFar.thorough {
+			return nil, nil
+		}
+		domains := q.domains
+		if q.noSet {
+			domains = domains[:min(len(domains), domainsToExplain)]
+		}
+		p, err := q.inBestDomain(domains, func() (*gangPlan, error) {
+			// A launcher that requests nothing governed can reclaim only beside the workers.
+			orders := [][]int{upTo(len(q.gang.Members))}
+			if len(listByFirst(q.sorted.alike)) > 1 {
+				orders = slices.CompactFunc(append(orders, q.largestFirst(q.gang.Required), q.largestFirst(0)), slices.Equal)
+			}
+			var attempts []gangAttempt
+			for _, order := range orders {
+				attempts = append(attempts, func(*gangPlan) (*gangPlan, error) { return q.oneByOne(memberPlan{order: order, best: best}) })
+			}
+			return q.bestOf(append(attempts, func(*gangPlan) (*gangPlan, error) {
+				if !q.vetoed {
+					return nil, nil
+				}
+				return q.oneByOne(memberPlan{order: orders[len(orders)-1], best: best, steered: true})
+			})...)
+		})
+		if err == nil && len(domains) < len(q.domains) {
+			p.exact = p.exact && p.free()
+		}
+		return p, err
+	}
+}
+
+// largestFirst returns so many first members and then the others, each by compareSizes.
+func (q *gangQuery) largestFirst(required int) []int {
+	larger := func(i, j int) int { return q.compareSizes(j, i) }
+	order := upTo(len(q.gang.Members))
+	slices.SortStableFunc(order[:required], larger)
+	slices.SortStableFunc(order[required:], larger)
+	return order
+}
+
+// compareSizes compares members by their greatest share of what the largest node has of a resource.
+// Equals go by their requests, so that the order of the members does not decide.
+func (q *gangQuery) compareSizes(i, j int) int {
+	return slices.Compare(q.sizes()[i], q.sizes()[j])
+}
+
+func (q *gangQuery) findSizes() [][]float64 {
+	largest := Resources{}
+	for _, m := range q.gang.Members {
+		for name := range m.Requests {
+			if largest[name] > 0 {
+				continue
+			}
+			for _, n := range q.cluster.nodes {
+				largest[name] = max(largest[name], n.Allocatable[name], 1)
+			}
+		}
+	}
+	names := slices.Sorted(maps.Keys(largest))
+	sizes := make([][]float64, len(q.gang.Members))
+	for i, m := range q.gang.Members {
+		size := []float64{0}
+		for _, name := range names {
+			size = append(size, float64(m.Requests[name]))
+			size[0] = max(size[0], float64(m.Requests[name])/float64(largest[name]))
+		}
+		sizes[i] = size
+	}
+	return sizes
+}
+
+// oneByOne carries a memberPlan out in the current domain.
+func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
+	t, p := q.tenancy(), q.newPlan()
+	defer t.clear()
+	p.given = way.at != nil
+	exact := way.best && len(way.order) == 1 && way.at == nil && q.cluster.hasTenants()
+	failed := none // the member before, if it found no node
+	for _, i := range way.order {
+		nodes := q.domain.indices
+		switch {
+		case way.at != nil && way.at[i] == nil:
+			p.refused(i, noNode, Status{Code: Unschedulable, Reasons: []string{noNode}})
+			continue
+		case way.at != nil:
+			nodes = []int{q.cluster.indexOf(way.at[i])}
+		case failed != none && q.sorted.builtin && q.sorted.alike[failed] == q.sorted.alike[i]:
+			p.refused(i, p.reasons[failed], p.status)
+			continue
+		}
+		t.request(+1, q.gang.Members[i])
+		t.surveyLeaves(t.small)
+		step := memberStep{query: q, way: way, member: i, placed: p.nodes}
+		if err := step.cheapest(nodes); err != nil {
+			return nil, err
+		}
+		exact = exact && !step.cut && !t.narrowed
+		if step.node != nil {
+			p.nodes[i], failed = step.node, none
+			t.reset(step.evictions)
+			continue
+		}
+		status, err := step.whyNot(nodes)
+		if err != nil {
+			return nil, err
+		}
+		p.refused(i, status.Message(), status)
+		t.request(-1, q.gang.Members[i])
+		failed = i
+	}
+	if q.ctx.Err() != nil {
+		return nil, context.Cause(q.ctx)
+	}
+	p.exact = exact
+	if !p.starts() {
+		return p, nil
+	}
+
+	// Each member was cheapest for itself. Together they may spare victims of earlier ones.
+	evictions := slices.Clone(t.plan.evictions)
+	t.clear()
+	return q.confirm(p, evictions)
+}
+
+// A memberStep finds the place of one more member.
+type memberStep struct {
+	query    *gangQuery
+	way      memberPlan
+	member   int
+	placed   []*Node
+	prepared Prepared
+
+	node      *Node // the best so far, with the evictions of the whole plan and their cost
+	evictions []*eviction
+	cost      score.Plan
+	searched  int  // nodes
+	cut       bool // a search ended early
+}
+
+// nodesToSearch is how many nodes are searched for a member as they come, and how many more in the
+// order of their bounds once there is a plan. It matters only where the bounds are loose.
+const nodesToSearch = 16
+
+// mayWin reports whether a plan that costs at least so much may be better than the best so far.
+func (m *memberStep) mayWin(cost score.Plan) bool { return m.node == nil || cost.Compare(m.cost) < 0 }
+
+// cheapest searches those of the nodes whose bounds leave them a chance.
+func (m *memberStep) cheapest(nodes []int) (err error) {
+	q, t := m.query, m.query.tenancy()
+	pod := q.gang.Members[m.member]
+	if m.prepared, err = q.sorted.prepareBeside(pod, q.cluster, m.placed); err != nil {
+		return err
+	}
+	type bounded struct {
+		node int
+		cost score.Plan
+	}
+	var later []bounded
+	bounds, base := t.newBounds(pod, q.sorted.resources, q.gang.Members, m.placed), t.priceOf(t.plan.evictions)
+	for _, node := range nodes {
+		if !bounds.unmetCost.Reachable() || !m.mayWin(base) {
+			break
+		}
+		bounds.read(node)
+		bound := bounds.of(node, 1)
+		if !bound.Reachable() || !m.mayWin(base.Plus(bound)) {
+			continue
+		}
+		if m.searched >= nodesToSearch {
+			later = append(later, bounded{node, base.Plus(bound)})
+			continue
+		}
+		if err := m.try(node); err != nil {
+			return err
+		}
+		if m.node != nil {
+			bounds.beat(m.cost)
+		}
+	}
+	slices.SortStableFunc(later, func(a, b bounded) int { return a.cost.Compare(b.cost) })
+	for _, next := range later {
+		if !m.mayWin(next.cost) {
+			break
+		}
+		if m.node != nil && m.searched >= 2*nodesToSearch {
+			m.cut = true
+			break
+		}
+		if err := m.try(next.node); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// try takes a node for the best so far if it is.
+func (m *memberStep) try(node int) error {
+	s, err := m.search(node)
+	if s == nil || err != nil {
+		return err
+	}
+	m.searched++
+	if !s.found || !m.mayWin(s.bestCost) {
+		return nil
+	}
+	q, n := m.query, m.query.cluster.nodes[node]
+	asked := m.way.steered && len(s.best) > 0
+	if !asked || q.Accept(q.gang.Members[m.member], n, q.tenancy().victimsOf(s.best)).Fits() {
+		m.node, m.evictions, m.cost = n, s.best, s.bestCost
+	}
+	return nil
+}
+
+// search looks for victims on a node. It returns nil if a filter rejects the node whatever is
+// evicted.
+func (m *memberStep) search(node int) (*tenantSearch, error) {
+	q, n := m.query, m.query.cluster.nodes[node]
+	if q.ctx.Err() != nil {
+		return nil, context.Cause(q.ctx)
+	}
+	if rejected, err := q.sorted.rejects(m.member, n); rejected {
+		return nil, err
+	}
+	run, err := m.prepared.Begin(n)
+	if err != nil {
+		return nil, &StepError{Step: "begin", Node: n.Name, Err: err}
+	}
+	test := &fitTest{node: n, run: run, nominated: q.holding(q.gang.Members[m.member], n)}
+	for i, on := range m.placed {
+		if on == nil || on != n && q.sorted.local {
+			continue
+		}
+		if err := test.addMember(q.gang.Members[i], on); err != nil {
+			return nil, err
+		}
+	}
+	var compare func(a, b score.Plan) int
+	steps := firstPlanSteps
+	if m.way.best { // a gang's plan is not exact anyway, so its members share the steps
+		steps = max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)
+		compare = score.Plan.Compare
+	}
+	s := q.tenancy().searchNode(test, node, m.prepared, compare, steps)
+	m.cut = m.cut || s.cut
+	return s, s.err
+}
+
+// nodesToExplain is on how many nodes whyNot looks for reasons.
+const nodesToExplain = 8
+
+// whyNot says what stands in the member's way: with tenants, by the rules on the first nodes.
+func (m *memberStep) whyNot(nodes []int) (Status, error) {
+	text := "no node takes it beside the others"
+	if !m.query.cluster.hasTenants() {
+		return Status{Code: Unschedulable, Reasons: []string{text + ", whoever is evicted"}}, nil
+	}
+	var reasons []string
+	for left := nodesToExplain; len(nodes) > 0 && left > 0; nodes = nodes[1:] {
+		s, err := m.search(nodes[0])
+		if err != nil {
+			return Status{}, err
+		}
+		if s == nil || s.found {
+			continue
+		}
+		reasons = append(reasons, s.refusal(nodes[0]).Reasons...)
+		left--
+		if s.err != nil {
+			return Status{}, s.err
+		}
+	}
+	if len(reasons) > 0 {
+		slices.Sort(reasons)
+		text += ": " + strings.Join(slices.Compact(reasons), "; ")
+	}
+	return Status{Code: Unschedulable, Reasons: []string{text}}, nil
+}

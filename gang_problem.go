@@ -1,0 +1,387 @@
+package preemption
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/victimset"
+)
+
+// A gangProblem is a gang's decision in the numbers of internal/victimset. The commonest kind of
+// members are the workers. The dimensions are the engine's that members request, and a last one
+// for what a node has once: the workers' host ports, or the place of a worker that repels the others.
+type gangProblem struct {
+	query   *gangQuery
+	numbers victimset.Problem
+	search  *victimset.Search
+	worker  int   // the first of them
+	dims    []int // the engine's
+	ports   []HostPort
+	shape   gangShape
+	nodes   []int   // by node of the problem: its index in the cluster
+	ofNode  []int32 // the reverse; none for a node that no member can go to
+	// complete says that the numbers rule out no plan that the filters allow.
+	complete bool
+
+	// By unit. That of a plain pod is made when the search first asks: most are never looked at.
+	evictions []*eviction
+	pods      []int32 // none once the eviction is known
+	pdbs      map[*budgetEntry]int32
+	violating map[*Pod]int // nil unless violations are counted as upstream does
+}
+
+// mostOthers bounds the members that are not workers: the search places these one by one.
+const mostOthers = 64
+
+// problem returns the gang's problem, nil if counting cannot state it.
+func (q *gangQuery) problem(evict bool) (*gangProblem, error) {
+	if g, known := q.problems[evict]; known {
+		return g, nil
+	}
+	g, err := q.newProblem(evict)
+	if err == nil {
+		q.problems[evict] = g
+	}
+	return g, err
+}
+
+func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
+	workers := slices.MaxFunc(listByFirst(q.sorted.alike), func(a, b []int) int { return len(a) - len(b) })
+	if !q.sorted.resources || len(q.gang.Members)-len(workers) > mostOthers {
+		return nil, nil
+	}
+	g := &gangProblem{query: q, worker: workers[0], complete: true, pdbs: make(map[*budgetEntry]int32)}
+	worker := q.gang.Members[g.worker]
+	for _, m := range q.gang.Members {
+		demands, _, _ := q.cluster.engine.demandsOf(m, nil, nil)
+		for _, d := range demands {
+			g.dims = append(g.dims, d.Dim)
+		}
+	}
+	slices.Sort(g.dims)
+	g.dims = slices.Compact(g.dims)
+	if q.sorted.ports {
+		g.ports = wantedPorts(worker)
+	}
+	var err error
+	if g.shape, err = q.shapeOf(worker); err != nil {
+		return nil, err
+	}
+	g.complete = g.shape.complete && len(q.gang.Members)-len(workers) <= 1
+	g.numbers.Worker, g.numbers.Respect = g.request(worker), q.Budgets == BudgetsRespected
+	if err := g.addNodes(); err != nil {
+		return nil, err
+	}
+	if evict {
+		if err := g.addUnits(); err != nil {
+			return nil, err
+		}
+	}
+	g.search = victimset.New(&g.numbers)
+	return g, nil
+}
+
+// request returns what a member takes of a node.
+func (g *gangProblem) request(m *Pod) []int64 {
+	var amounts []int64
+	for _, dim := range g.dims {
+		amounts = append(amounts, g.query.cluster.engine.amount(m, dim))
+	}
+	if clashes(g.ports, m.HostPorts) > 0 || g.shape.repelsOnNode(m) {
+		return append(amounts, 1)
+	}
+	return append(amounts, 0)
+}
+
+// addNodes adds the nodes of all domains, with what is free beside the nominated pods.
+func (g *gangProblem) addNodes() error {
+	q, c := g.query, g.query.cluster
+	worker := q.gang.Members[g.worker]
+	_, beyond, _ := c.engine.demandsOf(worker, nil, nil)
+	g.ofNode = slices.Repeat([]int32{none}, len(c.nodes))
+	for _, domain := range g.shape.split(q.domains) {
+		var list []int32
+		for _, i := range domain {
+			n := c.nodes[i]
+			rejected, err := q.sorted.rejects(g.worker, n)
+			if err = cmp.Or(err, context.Cause(q.ctx)); err != nil {
+				return err
+			}
+			node := victimset.Node{Free: g.freeOn(c.slots[i])}
+			if !rejected {
+				node.Most, node.Zone = g.shape.place(i)
+			}
+			for _, d := range beyond {
+				node.Most = int(min(int64(node.Most), n.Allocatable[d.name]/d.amount))
+			}
+			g.ofNode[i] = int32(len(g.nodes))
+			list = append(list, g.ofNode[i])
+			g.nodes, g.numbers.Nodes = append(g.nodes, i), append(g.numbers.Nodes, node)
+		}
+		g.numbers.Domains = append(g.numbers.Domains, list)
+	}
+	return nil
+}
+
+func (g *gangProblem) freeOn(s *nodeSlot) []int64 {
+	q, e := g.query, g.query.cluster.engine
+	held := q.holding(q.gang.Members[g.worker], s.node)
+	free := make([]int64, 0, len(g.dims)+1)
+	for _, dim := range g.dims {
+		amount := e.table.Free(s.index, dim)
+		for _, p := range held {
+			amount -= e.amount(p, dim)
+		}
+		free = append(free, amount)
+	}
+	once := int64(1)
+	if len(g.ports) > 0 {
+		for _, p := range slices.Concat(s.pods, held) {
+			once -= g.holdsPort(p)
+		}
+	}
+	return append(free, once)
+}
+
+func (g *gangProblem) holdsPort(p *Pod) int64 { return int64(min(clashes(g.ports, p.HostPorts), 1)) }
+
+// addUnits adds what the gang may evict. Pods on other nodes than the problem's may free quota.
+func (g *gangProblem) addUnits() (err error) {
+	q, c, t := g.query, g.query.cluster, g.query.tenancy()
+	if !c.hasTenants() && q.Budgets == BudgetsAsUpstream && c.budgets.count() > 0 {
+		if g.violating, err = q.violating(); err != nil {
+			return err
+		}
+		g.numbers.PDBs = []int64{0} // each violating pod is charged to this one
+	}
+	defer t.clear()
+	t.request(+1, q.gang.Members...)
+	t.surveyLeaves(true)
+	g.reserve()
+	seen := make(map[*groupUnit]bool)
+	for node := range c.nodes {
+		if q.ctx.Err() != nil {
+			return context.Cause(q.ctx)
+		}
+		if g.ofNode[node] == none && len(c.queues.list) == 0 {
+			continue
+		}
+		for i, x := range c.engine.table.Residents(node, 0) {
+			if x.Ref >= 0 {
+				g.addPod(node, i, x)
+			} else if u := c.engine.units[^x.Ref]; !seen[u] {
+				seen[u] = true
+				g.addGroup(t.appendUnit(nil, u))
+			}
+		}
+	}
+	return context.Cause(q.ctx)
+}
+
+// reserve makes room for the plain pods at once: growing lists of that size takes as long as
+// filling them.
+func (g *gangProblem) reserve() {
+	c, t, p := g.query.cluster, g.query.tenancy(), &g.numbers
+	pods := 0
+	for node := range c.nodes {
+		for ref, priority := range c.engine.table.Ranks(node, 0) {
+			if ref >= 0 && t.inQuestion(ref, priority) {
+				pods++
+			}
+		}
+	}
+	pods += 2 * len(c.unitOf)
+	p.Units, p.Shares, p.Amounts = make([]victimset.Unit, 0, pods), make([]victimset.Share, 0, pods), make([]int64, 0, pods*len(p.Worker))
+	g.evictions, g.pods = make([]*eviction, 0, pods), make([]int32, 0, pods)
+}
+
+// addPod adds a plain pod, the i-th of a node's row, from the engine's table.
+func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
+	c, t, p := g.query.cluster, g.query.tenancy(), &g.numbers
+	if !t.inQuestion(x.Ref, x.Priority) {
+		return
+	}
+	queue, leaving := c.queueOf(x.Ref)
+	outside := len(c.queues.list) > 0 && (x.Priority >= criticalPriority || t.plan.after.ByPriority(queue))
+	u := victimset.Unit{Cost: score.PlanOfPod(x.Priority, x.Start), Term: g.termOf(queue, leaving || outside)}
+	u.Cost.Cost = score.TotalOf(c.engine.table.Cost(x.Ref))
+	if outside || queue == t.plan.home {
+		u.Cost.Own = 1
+	}
+	if x.Cover != noCover {
+		u.PDBs = g.pdbsOver([]int32{x.Ref})
+	}
+	if g.ofNode[node] != none {
+		p.Shares = append(p.Shares, victimset.Share{Unit: int32(len(p.Units)), Node: g.ofNode[node]})
+		for _, dim := range g.dims {
+			p.Amounts = append(p.Amounts, c.engine.table.Request(node, i, dim))
+		}
+		once := int64(0)
+		if len(g.ports) > 0 {
+			once = g.holdsPort(c.pods.at(x.Ref).pod)
+		}
+		p.Amounts = append(p.Amounts, once)
+	}
+	p.Units, g.evictions, g.pods = append(p.Units, u), append(g.evictions, nil), append(g.pods, x.Ref)
+}
+
+// addGroup adds the ways in which one group may lose pods.
+func (g *gangProblem) addGroup(evictions []*eviction) {
+	p := &g.numbers
+	group, surplus := int32(len(p.Surplus)), 0
+	for _, e := range evictions {
+		u := victimset.Unit{Cost: e.cost, PDBs: g.pdbsOver(e.pods), Term: g.termOf(e.queue, e.leaving || e.outside)}
+		if e.group != nil {
+			surplus = e.group.surplus
+			u.Group, u.Spends = group, 1
+		}
+		if e.ends() {
+			u.Spends = int32(surplus)
+		}
+		g.addShares(e.victim)
+		p.Units, g.evictions, g.pods = append(p.Units, u), append(g.evictions, e), append(g.pods, none)
+	}
+	p.Surplus = append(p.Surplus, int64(surplus))
+}
+
+// addShares adds what the next unit frees on each of its nodes.
+func (g *gangProblem) addShares(v *Victim) {
+	c, p := g.query.cluster, &g.numbers
+	shares := make(map[int32]int)
+	for k, pod := range v.Pods {
+		node := g.ofNode[c.indexOf(v.Nodes[k])]
+		if node == none {
+			continue
+		}
+		if _, known := shares[node]; !known {
+			shares[node] = len(p.Amounts)
+			p.Shares = append(p.Shares, victimset.Share{Unit: int32(len(p.Units)), Node: node})
+			p.Amounts = append(p.Amounts, make([]int64, len(p.Worker))...)
+		}
+		amounts := p.Amounts[shares[node]:]
+		for d, dim := range g.dims {
+			amounts[d] += c.engine.amount(pod, dim)
+		}
+		amounts[len(g.dims)] += g.holdsPort(pod)
+	}
+}
+
+// termOf returns what the rules demand of a plan with a victim in that queue.
+func (g *gangProblem) termOf(queue int, exempt bool) uint64 {
+	t := g.query.tenancy()
+	switch {
+	case exempt || len(g.query.cluster.queues.list) == 0:
+		return 0
+	case queue == t.plan.home:
+		return termStay
+	}
+	height := 0
+	for q := t.plan.home; q != t.leaves[queue].branch; q = t.plan.after.Parent(q) {
+		height++
+	}
+	return termOfClaim(height)
+}
+
+// pdbsOver returns the charges for the pods of a unit.
+func (g *gangProblem) pdbsOver(pods []int32) (charges []int32) {
+	c := g.query.cluster
+	if g.violating != nil {
+		return make([]int32, g.violating[c.pods.at(pods[0]).pod])
+	}
+	for _, id := range pods {
+		for _, b := range c.covers.budgets(c.pods.at(id).cover) {
+			if _, known := g.pdbs[b]; !known {
+				g.pdbs[b] = int32(len(g.numbers.PDBs))
+				g.numbers.PDBs = append(g.numbers.PDBs, int64(max(b.budget.Allowed, 0)))
+			}
+			charges = append(charges, g.pdbs[b])
+		}
+	}
+	return charges
+}
+
+// eviction returns a unit as an eviction, nil if Eligible spares it.
+func (g *gangProblem) eviction(unit int32) *eviction {
+	if id := g.pods[unit]; id != none {
+		g.evictions[unit], g.pods[unit] = g.query.tenancy().evictionOf(id), none
+	}
+	return g.evictions[unit]
+}
+
+// A proposal is a plan that no dry run has confirmed yet.
+type proposal struct {
+	nodes     []*Node // by member
+	evictions []*eviction
+	cost      score.Plan
+}
+
+// solve searches a plan for some members; with anyPlan, not a cheap one.
+func (g *gangProblem) solve(members []int, steps int, anyPlan bool) (best proposal, ok bool) {
+	q, t := g.query, g.query.tenancy()
+	defer t.clear()
+	r := victimset.Request{Steps: steps, Any: anyPlan, Stop: func() bool { return q.ctx.Err() != nil }}
+	var workers, others []int
+	for _, i := range members {
+		t.request(+1, q.gang.Members[i])
+		if q.sorted.alike[i] == g.worker {
+			workers = append(workers, i)
+		} else {
+			others = append(others, i)
+		}
+	}
+	slices.Sort(workers)
+	slices.SortStableFunc(others, func(a, b int) int { return q.compareSizes(b, a) })
+	r.Workers = len(workers)
+	for _, i := range others {
+		r.Others = append(r.Others, victimset.Member{Request: g.request(q.gang.Members[i]), Allowed: g.allows(i)})
+	}
+	if len(q.cluster.queues.list) > 0 || q.Eligible != nil {
+		quota := &gangQuota{problem: g, tenancy: t, perSlot: t.quotaOf(q.gang.Members[g.worker])}
+		for resource, amount := range quota.perSlot {
+			quota.perSlot[resource] = cmp.Or(amount, t.plan.requested[resource])
+		}
+		r.Quota = quota
+	}
+	for _, r.Zones = range g.shape.zonesFor(r.Workers) {
+		plan, found := g.search.Solve(r)
+		if !found || ok && plan.Cost.Compare(best.cost) >= 0 {
+			continue
+		}
+		best, ok = proposal{nodes: make([]*Node, len(q.gang.Members)), cost: plan.Cost}, true
+		nodes := slices.Concat(plan.Workers, plan.Others)
+		for k, i := range slices.Concat(workers, others) {
+			best.nodes[i] = q.cluster.nodes[g.nodes[nodes[k]]]
+		}
+		for _, unit := range plan.Victims {
+			best.evictions = append(best.evictions, g.eviction(unit))
+		}
+	}
+	return best, ok
+}
+
+// allows returns where a member that is no worker may go, whatever is evicted. A filter that fails
+// rules the node out here; placing member by member reports it.
+func (g *gangProblem) allows(member int) func(node int32) bool {
+	q, m := g.query, g.query.gang.Members[member]
+	_, beyond, _ := q.cluster.engine.demandsOf(m, nil, nil)
+	ports := wantedPorts(m)
+	if q.sorted.ports && len(ports) > 0 {
+		g.complete = false // evictions could free them
+	}
+	known := make(map[int32]bool)
+	return func(node int32) bool {
+		allowed, asked := known[node]
+		if !asked && q.ctx.Err() == nil {
+			s := q.cluster.slots[g.nodes[node]]
+			rejected, _ := q.sorted.rejects(member, s.node)
+			tooSmall := slices.ContainsFunc(beyond, func(d demand) bool { return d.amount > s.node.Allocatable[d.name] })
+			portTaken := q.sorted.ports && len(ports) > 0 && slices.ContainsFunc(s.pods, func(p *Pod) bool { return clashes(ports, p.HostPorts) > 0 })
+			allowed = !rejected && !tooSmall && !portTaken
+			known[node] = allowed
+		}
+		return allowed
+	}
+}

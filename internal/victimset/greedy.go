@@ -1,0 +1,269 @@
+package victimset
+
+import (
+	"cmp"
+	"container/heap"
+	"slices"
+)
+
+// A move adds victims: the cheapest few for one more slot on a node, or one unit. The latter is
+// for units whose use no single slot shows: they are large, span nodes, or free quota.
+type move struct {
+	node, unit int32   // one of them is nowhere
+	ratio      float64 // deficit removed for its price, when it was last tried
+	noise      float64 // a factor of the ratio
+}
+
+func onNode(node int32) move { return move{node: node, unit: nowhere} }
+func ofUnit(unit int32) move { return move{node: nowhere, unit: unit} }
+
+// moves is a heap with the best ratio on top.
+type moves []move
+
+func (m moves) Len() int           { return len(m) }
+func (m moves) Less(i, j int) bool { return m[i].ratio > m[j].ratio }
+func (m moves) Swap(i, j int)      { m[i], m[j] = m[j], m[i] }
+func (m *moves) Push(x any)        { *m = append(*m, x.(move)) }
+func (m *moves) Pop() any {
+	last := (*m)[len(*m)-1]
+	*m = (*m)[:len(*m)-1]
+	return last
+}
+
+// Prices put the criteria within a level into one number, each far above the next. They only steer:
+// plans are compared exactly. Powers of two multiply without rounding on every processor.
+const (
+	priceOfCost      = 1 << 44 // a pod adds about 2^31 to the priority sum
+	priceOfEnding    = 1 << 120
+	priceOfViolation = 1 << 140
+)
+
+// price returns what a unit would add to the price of the victims.
+func (s *Search) price(unit int32) float64 {
+	u := &s.problem.Units[unit]
+	price := float64(u.Cost.Sum+u.Cost.Pods) + float64(u.Cost.Cost.Capped())*priceOfCost + float64(u.Cost.Ended)*priceOfEnding
+	if s.mostViolations > 0 {
+		price += float64(s.addedViolations(u)) * priceOfViolation
+	}
+	return price
+}
+
+// noise returns a factor from 1 to 1+strength.
+func (s *Search) noise(strength float64) float64 {
+	if strength == 0 {
+		return 1
+	}
+	return 1 + float64(strength*s.random.Float64())
+}
+
+// makeRoom takes victims on a node until so much is free, each time the one that helps most for its
+// price. It returns their price, and false if they are not enough.
+func (s *Search) makeRoom(node int32, need, scale []int64, noise float64) (price float64, enough bool) {
+	free, owing := s.freeOn(node), s.shortfall() > 0
+	for lacks(free, need) {
+		best, bestRatio, bestPrice := int32(nowhere), 0.0, 0.0
+		for _, share := range s.onNode[node] {
+			unit := s.problem.Shares[share].Unit
+			if !s.admitted[unit] || s.taken[unit] {
+				continue
+			}
+			help := 0.0
+			for d, amount := range s.amounts(share) {
+				if need[d] > 0 && free[d] < need[d] {
+					help += float64(min(amount, need[d]-max(free[d], -need[d]))) / float64(scale[d])
+				}
+			}
+			if help > 0 && owing {
+				help += float64(min(s.pays[unit], Slot)) / Slot
+			}
+			price := s.price(unit)
+			if ratio := help * s.noise(noise) / price; ratio > bestRatio && s.mayTake(unit) {
+				best, bestRatio, bestPrice = unit, ratio, price
+			}
+		}
+		s.steps += len(s.onNode[node])
+		if best == nowhere {
+			return price, false
+		}
+		s.take(best)
+		price += bestPrice
+	}
+	return price, true
+}
+
+func lacks(free, need []int64) bool {
+	for d, amount := range need {
+		if amount > 0 && free[d] < amount {
+			return true
+		}
+	}
+	return false
+}
+
+// play makes a move and rates it.
+func (s *Search) play(m *move, noise float64) {
+	before, price := s.deficit(), 0.0
+	m.ratio = 0
+	switch {
+	case m.unit != nowhere && s.mayTake(m.unit):
+		price = s.price(m.unit)
+		s.take(m.unit)
+	case m.node != nowhere && s.slots[m.node] < min(s.problem.Nodes[m.node].Most, s.request.Workers):
+		for d, amount := range s.problem.Worker {
+			s.need[d] = amount * int64(s.slots[m.node]+1)
+		}
+		var enough bool
+		if price, enough = s.makeRoom(m.node, s.need, s.problem.Worker, noise); !enough {
+			return
+		}
+	default:
+		return
+	}
+	m.ratio = float64(before-s.deficit()) * m.noise / price
+}
+
+// rate returns the moves that help, each rated against the victims so far.
+func (s *Search) rate(candidates []move, noise float64) moves {
+	var rated moves
+	for _, m := range candidates {
+		before := len(s.victims)
+		m.noise = s.noise(noise)
+		s.play(&m, noise)
+		s.undo(before)
+		if m.ratio > 0 {
+			rated = append(rated, m)
+		}
+	}
+	return rated
+}
+
+// fill makes the best moves until no deficit is left, or no move helps. A rating ages as victims
+// are added, so the move on top is rated again, and waits if it has fallen behind.
+func (s *Search) fill(candidates []move, noise float64) {
+	if s.deficit() == 0 {
+		return
+	}
+	queue := s.rate(candidates, noise)
+	heap.Init(&queue)
+	for len(queue) > 0 && s.deficit() > 0 {
+		m, before := heap.Pop(&queue).(move), len(s.victims)
+		promised := m.ratio
+		s.play(&m, noise)
+		fallen := m.ratio < promised && len(queue) > 0 && m.ratio < queue[0].ratio
+		if m.ratio <= 0 || fallen {
+			s.undo(before)
+			if m.ratio > 0 {
+				heap.Push(&queue, m)
+			}
+			continue
+		}
+
+		// The next slot may have become cheaper wherever the new victims ran.
+		for _, m := range s.rate(s.movesBeside(s.victims[before:]), noise) {
+			heap.Push(&queue, m)
+		}
+	}
+}
+
+// movesBeside returns a move for each node of the domain that the units run on.
+func (s *Search) movesBeside(units []int32) []move {
+	var nodes []int32
+	for _, unit := range units {
+		for _, share := range s.sharesOf(unit) {
+			if s.inDomain[share.Node] {
+				nodes = append(nodes, share.Node)
+			}
+		}
+	}
+	slices.Sort(nodes)
+	list := make([]move, 0, len(nodes))
+	for _, node := range slices.Compact(nodes) {
+		list = append(list, onNode(node))
+	}
+	return list
+}
+
+// reprieve puts back each victim that the plan does not need: the costliest first, roughly so with
+// noise.
+func (s *Search) reprieve(noise float64) {
+	type priced struct {
+		unit  int32
+		price float64
+	}
+	order := make([]priced, len(s.victims))
+	for i, unit := range s.victims {
+		order[i] = priced{unit, s.price(unit) * s.noise(4*noise)}
+	}
+	slices.SortStableFunc(order, func(a, b priced) int { return cmp.Compare(b.price, a.price) })
+	deficit := s.deficit()
+	for _, x := range order {
+		s.release(x.unit)
+		if s.deficit() > deficit || s.overdrawn() {
+			s.take(x.unit)
+		}
+	}
+}
+
+// placeOther puts another member on the one of some nodes where it adds the least deficit, and then
+// the least price.
+func (s *Search) placeOther(member int, nodes []int32, noise float64) {
+	m, start := s.request.Others[member], 0
+	if noise > 0 {
+		start = s.random.IntN(len(nodes))
+	}
+	var victims []int32
+	best, bestDeficit, bestPrice, deficit := int32(nowhere), int64(0), 0.0, s.deficit()
+	try := func(node int32, keptSlots int) {
+		for d, amount := range m.Request {
+			s.need[d] = 0
+			if amount > 0 {
+				s.need[d] = amount + int64(keptSlots)*s.problem.Worker[d]
+			}
+		}
+		before := len(s.victims)
+		defer s.undo(before)
+		price, enough := s.makeRoom(node, s.need, s.need, noise)
+		if !enough {
+			return
+		}
+		s.put(member, node)
+		after := max(s.deficit(), deficit)
+		if best == nowhere || after < bestDeficit || after == bestDeficit && price < bestPrice {
+			best, bestDeficit, bestPrice = node, after, price
+			victims = slices.Clone(s.victims[before:])
+		}
+		s.put(member, nowhere)
+	}
+	for i := range nodes {
+		node := nodes[(start+i)%len(nodes)]
+		if !m.Allowed(node) {
+			continue
+		}
+		try(node, 0)
+		if s.slots[node] > 0 {
+			try(node, s.slots[node])
+		}
+		if best != nowhere && bestDeficit == deficit && bestPrice == 0 {
+			break // nothing is better
+		}
+	}
+	for _, unit := range victims {
+		s.take(unit)
+	}
+	s.put(member, best)
+}
+
+// complete makes a plan of the victims so far, if it can. Other members mostly fit into what the
+// workers leave, so they come last; with noise sometimes first, in case they are the harder ones.
+func (s *Search) complete(candidates []move, nodes []int32, noise float64) attempt {
+	if len(s.others) > 0 && (noise == 0 || s.random.IntN(3) > 0) {
+		s.fill(candidates, noise)
+		s.reprieve(noise)
+	}
+	for member := range s.others {
+		s.placeOther(member, nodes, noise)
+	}
+	s.fill(candidates, noise)
+	s.reprieve(noise)
+	return s.save()
+}

@@ -1,0 +1,174 @@
+package victimset
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Sizes of the improvement. They were chosen on the cases of TestGangsAgainstGangs: more gains
+// little, and less loses plans.
+const (
+	sampled  = 48  // moves of a round, beside those on the victims' nodes
+	patience = 200 // rounds without a better set
+	escape   = 25  // every so many rounds a worse set is kept too, to leave a local optimum
+)
+
+// compare is negative if a is the better attempt.
+func (a attempt) compare(b attempt) int {
+	return cmp.Or(cmp.Compare(a.deficit, b.deficit), a.cost.Compare(b.cost))
+}
+
+// rough is the attempt without the criteria that break ties, so that a walk may cross equals.
+func (a attempt) rough() attempt {
+	a.cost.Own, a.cost.Top, a.cost.Sum, a.cost.Start = 0, 0, 0, 0
+	return a
+}
+
+// movesIn returns the moves of the current domain.
+func (s *Search) movesIn(payers []int32) []move {
+	list := make([]move, 0, len(s.domain))
+	units := slices.Clone(payers)
+	for _, node := range s.domain {
+		list = append(list, onNode(node))
+		for _, share := range s.onNode[node] {
+			unit := s.problem.Shares[share].Unit
+			if s.admitted[unit] && (len(s.sharesOf(unit)) > 1 || s.large(share)) {
+				units = append(units, unit)
+			}
+		}
+	}
+	slices.Sort(units)
+	for _, unit := range slices.Compact(units) {
+		list = append(list, ofUnit(unit))
+	}
+	return list
+}
+
+// large reports whether a share frees more of something than a worker requests.
+func (s *Search) large(share int32) bool {
+	for d, amount := range s.amounts(share) {
+		if request := s.problem.Worker[d]; request > 0 && amount > request {
+			return true
+		}
+	}
+	return false
+}
+
+// improve returns the best attempt that it finds from one on, within so many steps.
+func (s *Search) improve(start attempt, payers []int32, steps int) attempt {
+	s.enter(start.domain)
+	defer s.reset()
+	all := s.byPromise(s.movesIn(payers))
+	s.restore(start)
+	best, current, end := start, start, s.steps+steps
+	for idle := 1; idle <= patience && s.steps < end && !s.settled(best) && !s.request.Stop(); idle++ {
+		candidates := append(s.movesBeside(s.victims), s.sample(all)...)
+		s.ruin(all)
+		now := s.complete(candidates, s.nodesOf(candidates), float64(1+s.random.IntN(4))/4)
+		if now.compare(best) < 0 {
+			best, idle = now, 0
+		}
+		if now.rough().compare(current.rough()) <= 0 || idle%escape == 0 {
+			current = now
+		} else {
+			s.restore(current)
+		}
+	}
+	return best
+}
+
+// settled reports whether an attempt needs no improvement.
+func (s *Search) settled(a attempt) bool {
+	return a.deficit == 0 && (s.request.Any || len(a.victims) == 0)
+}
+
+// byPromise sorts moves by their ratio without victims. Those that do not help then come last: they
+// may beside others.
+func (s *Search) byPromise(list []move) []move {
+	for i := range list {
+		list[i].noise = 1
+		s.play(&list[i], 0)
+		s.undo(0)
+	}
+	slices.SortStableFunc(list, func(a, b move) int { return cmp.Compare(b.ratio, a.ratio) })
+	return list
+}
+
+// draw returns one of the moves, mostly of the first.
+func (s *Search) draw(all []move) move {
+	among := min(len(all), sampled<<s.random.IntN(8))
+	return all[s.random.IntN(among)]
+}
+
+func (s *Search) sample(all []move) []move {
+	if len(all) <= sampled {
+		return all
+	}
+	list := make([]move, sampled)
+	for i := range list {
+		list[i] = s.draw(all)
+	}
+	return list
+}
+
+// nodesOf returns the nodes of some moves, and one of the domain so that there is any.
+func (s *Search) nodesOf(list []move) []int32 {
+	nodes := []int32{s.domain[s.random.IntN(len(s.domain))]}
+	for _, m := range list {
+		if m.node != nowhere {
+			nodes = append(nodes, m.node)
+		}
+	}
+	return nodes
+}
+
+// ruin takes the other members off their nodes, and releases some victims: single ones, or all on
+// a node. Every other time it adds a unit that no ratio would have chosen.
+func (s *Search) ruin(all []move) {
+	for member := range s.others {
+		s.put(member, nowhere)
+	}
+	wholeNodes := s.random.IntN(2) == 0
+	for range 1 + s.random.IntN(2<<s.random.IntN(4)) {
+		if len(s.victims) == 0 {
+			break
+		}
+		unit := s.victims[s.random.IntN(len(s.victims))]
+		s.release(unit)
+		if shares := s.sharesOf(unit); wholeNodes && len(shares) > 0 {
+			s.releaseOn(shares[s.random.IntN(len(shares))].Node)
+		}
+	}
+	if s.random.IntN(2) == 0 {
+		s.force(s.draw(all))
+	}
+}
+
+func (s *Search) releaseOn(node int32) {
+	for _, share := range s.onNode[node] {
+		if unit := s.problem.Shares[share].Unit; s.taken[unit] {
+			s.release(unit)
+		}
+	}
+}
+
+// force takes the unit of a move, or any on its node. It releases victims until the rules allow it.
+func (s *Search) force(m move) {
+	unit := m.unit
+	if unit == nowhere {
+		shares := s.onNode[m.node]
+		if len(shares) == 0 {
+			return
+		}
+		unit = s.problem.Shares[shares[s.random.IntN(len(shares))]].Unit
+	}
+	if !s.admitted[unit] || s.taken[unit] {
+		return
+	}
+	for !s.mayTake(unit) && len(s.victims) > 0 {
+		s.release(s.victims[s.random.IntN(len(s.victims))])
+	}
+	if s.mayTake(unit) {
+		s.take(unit)
+	}
+}

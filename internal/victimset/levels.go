@@ -1,0 +1,250 @@
+package victimset
+
+import (
+	"cmp"
+	"math"
+	"math/bits"
+	"math/rand/v2"
+	"slices"
+	"sort"
+)
+
+// A level limits the criteria that outweigh any number of pods.
+type level struct {
+	violations int64
+	own        int64 // 1: victims in the gang's own queue are admitted
+	top        int64
+}
+
+const (
+	// promising is how many domains are improved in a level: those with the best greedy sets.
+	promising = 6
+	// mostTerms bounds the terms whose subsets are tried. More take a tree of over four levels.
+	mostTerms = 5
+)
+
+// Solve returns the best plan that it finds, and false if it finds none.
+func (s *Search) Solve(r Request) (Plan, bool) {
+	if r.Zones == nil {
+		r.Zones = []Zone{{Most: r.Workers}}
+	}
+	s.request, s.random = r, rand.New(rand.NewPCG(1, 1))
+	s.others, s.zoneSlots = slices.Repeat([]int32{nowhere}, len(r.Others)), make([]int, len(r.Zones))
+	best := s.bestLevel()
+	if best.deficit > 0 {
+		return Plan{}, false
+	}
+	return s.plan(best), true
+}
+
+// failed is worse than any attempt.
+var failed = attempt{deficit: math.MaxInt64}
+
+func better(a, b attempt) attempt {
+	if b.compare(a) < 0 {
+		return b
+	}
+	return a
+}
+
+// bestLevel looks for a plan without violations. If there is none, the widest level tells how many
+// it takes, and the narrower ones are tried again with that many.
+func (s *Search) bestLevel() attempt {
+	widest := level{violations: math.MaxInt32, own: 1, top: math.MaxInt64}
+	if s.problem.Respect || len(s.problem.PDBs) == 0 {
+		widest.violations = 0
+	}
+	if s.request.Any {
+		return s.within(widest)
+	}
+	best := s.narrowest(0)
+	if best.deficit == 0 || widest.violations == 0 {
+		return best
+	}
+	if best = s.within(widest); best.deficit > 0 {
+		return best
+	}
+	return better(best, s.narrowest(best.cost.Violations))
+}
+
+// narrowest returns the best attempt with at most so many violations: without victims in the own
+// queue if that is possible, and up to the lowest priority that is enough.
+func (s *Search) narrowest(violations int64) attempt {
+	best := failed
+	for own := int64(0); own <= 1 && best.deficit > 0; own++ {
+		tops := s.tops(own)
+		succeeds := func(i int) bool {
+			a := s.within(level{violations, own, tops[i]})
+			best = better(best, a)
+			return a.deficit == 0
+		}
+
+		// Mostly the lowest priorities are enough, and looking at them alone is cheap. So the
+		// steps upwards double, and the last one is bisected.
+		from, to := 0, 0
+		for to < len(tops) && !succeeds(to) {
+			from = to + 1
+			to = max(from, min(to+1+to/2, len(tops)-1))
+		}
+		if to < len(tops) {
+			sort.Search(to-from, func(i int) bool { return succeeds(from + i) })
+		}
+	}
+	return best
+}
+
+// tops returns the priorities that tell levels apart, ascending. The very first admits no unit.
+func (s *Search) tops(own int64) []int64 {
+	tops, lowest := []int64{math.MinInt64}, int64(math.MaxInt64)
+	for i := range s.problem.Units {
+		cost := &s.problem.Units[i].Cost
+		if cost.Own <= own && cost.Top != tops[len(tops)-1] {
+			tops = append(tops, cost.Top)
+		}
+		if cost.Own == own {
+			lowest = min(lowest, cost.Top)
+		}
+	}
+	slices.Sort(tops)
+
+	// Below the lowest own victim a level is the same as without own victims.
+	return slices.DeleteFunc(slices.Compact(tops), func(top int64) bool { return own == 1 && top < lowest })
+}
+
+// within returns the best attempt in a level. A term that is not met as things stand takes further
+// victims, and is worth them only if units that need it are used. So each subset of such terms is
+// tried.
+func (s *Search) within(l level) attempt {
+	s.mostViolations = l.violations
+	units, owed := s.unitsOf(l)
+	best := failed
+	for terms := uint64(0); ; terms = (terms - owed) & owed {
+		if s.admit(units, terms, owed) {
+			best = better(best, s.inDomains(s.payers(units)))
+		}
+		if terms == owed || s.settled(best) || s.request.Stop() {
+			return best
+		}
+	}
+}
+
+// unitsOf returns the units of a level that may be taken alone, and those of their terms that are
+// not met without victims.
+func (s *Search) unitsOf(l level) (units []int32, owed uint64) {
+	var terms uint64
+	for i := range s.problem.Units {
+		u := &s.problem.Units[i]
+		s.admitted[i] = u.Cost.Own <= l.own && u.Cost.Top <= l.top
+		if s.admitted[i] && s.mayTake(int32(i)) {
+			units, terms = append(units, int32(i)), terms|u.Term
+		}
+	}
+	s.banned = 0
+	for ; terms != 0; terms &= terms - 1 {
+		term := terms & -terms
+		switch quota := s.request.Quota; {
+		case quota.Shortfall(term) == quota.Shortfall(0):
+		case bits.OnesCount64(owed) < mostTerms:
+			owed |= term
+		default:
+			s.banned |= term
+		}
+	}
+	return units, owed
+}
+
+// admit admits those of the units that need no owed term but these. It reports false if all of them
+// together do not free enough quota.
+func (s *Search) admit(units []int32, terms, owed uint64) bool {
+	clear(s.admitted)
+	for _, unit := range units {
+		s.admitted[unit] = s.problem.Units[unit].Term&(owed&^terms|s.banned) == 0
+	}
+	quota := s.request.Quota
+	s.terms, s.owes = terms, quota != nil && quota.Shortfall(terms) > 0
+	if !s.owes {
+		return true
+	}
+	if s.pays == nil {
+		s.pays = make([]int64, len(s.problem.Units))
+	}
+	shortfall, total := s.shortfall(), int64(0)
+	for _, unit := range units {
+		s.pays[unit] = 0
+		if s.admitted[unit] {
+			quota.Take(unit)
+			s.pays[unit] = shortfall - s.shortfall()
+			quota.Release(unit)
+			total += s.pays[unit] + 1 // shortfalls are rounded
+		}
+	}
+	return total >= shortfall
+}
+
+// payers returns the admitted units that free quota, the most for their price first.
+func (s *Search) payers(units []int32) []int32 {
+	if !s.owes {
+		return nil
+	}
+	payers := slices.DeleteFunc(slices.Clone(units), func(unit int32) bool { return s.pays[unit] == 0 })
+	rate := func(unit int32) float64 { return float64(s.pays[unit]) / s.price(unit) }
+	slices.SortStableFunc(payers, func(a, b int32) int { return cmp.Compare(rate(b), rate(a)) })
+	return payers
+}
+
+// inDomains makes a greedy attempt in each domain that could do, and improves the best of these.
+func (s *Search) inDomains(payers []int32) attempt {
+	// Every domain would look at the same payers, so the greedy gets the best few: enough to pay
+	// several times over, since the rules exclude some beside others.
+	few := 0
+	for left := 4 * s.shortfall(); few < len(payers) && (left > 0 || few < sampled); few++ {
+		left -= s.pays[payers[few]]
+	}
+	var starts []attempt
+	for _, domain := range s.problem.Domains {
+		if s.request.Stop() {
+			break
+		}
+		if !s.couldDo(domain) {
+			continue
+		}
+		s.enter(domain)
+		a := s.complete(s.movesIn(payers[:few]), domain, 0)
+		s.reset()
+		if s.settled(a) {
+			return a
+		}
+		starts = append(starts, a)
+	}
+	slices.SortStableFunc(starts, attempt.compare)
+	starts = starts[:min(len(starts), promising)]
+	best := failed
+	for _, a := range starts {
+		best = better(best, s.improve(a, payers, s.request.Steps/len(starts)))
+	}
+	return best
+}
+
+// couldDo reports whether a domain has enough slots with all admitted units gone, and a node for
+// each other member.
+func (s *Search) couldDo(domain []int32) bool {
+	s.enter(domain)
+	unplaced := slices.Clone(s.request.Others)
+	for _, node := range domain {
+		copy(s.need, s.freeOn(node))
+		for _, share := range s.onNode[node] {
+			if !s.admitted[s.problem.Shares[share].Unit] {
+				continue
+			}
+			for d, amount := range s.amounts(share) {
+				s.need[d] = min(s.need[d], math.MaxInt64-amount) + amount // a pod may be in two units
+			}
+		}
+		s.setSlots(node, s.fitting(node, s.need))
+		unplaced = slices.DeleteFunc(unplaced, func(m Member) bool { return !lacks(s.need, m.Request) && m.Allowed(node) })
+		if s.missingSlots() == 0 && len(unplaced) == 0 {
+			return true
+		}
+	}
+	return false
+}
