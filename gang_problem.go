@@ -212,7 +212,7 @@ func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
 		u.Cost.Own = 1
 	}
 	if x.Cover != noCover {
-		u.PDBs = g.pdbsOver([]int32{x.Ref})
+		u.Charges = g.addCharges([]int32{x.Ref})
 	}
 	if g.ofNode[node] != none {
 		p.Shares = append(p.Shares, victimset.Share{Unit: int32(len(p.Units)), Node: g.ofNode[node]})
@@ -233,7 +233,7 @@ func (g *gangProblem) addGroup(evictions []*eviction) {
 	p := &g.numbers
 	group, surplus := int32(len(p.Surplus)), 0
 	for _, e := range evictions {
-		u := victimset.Unit{Cost: e.cost, PDBs: g.pdbsOver(e.pods), Term: g.termOf(e.queue, e.leaving || e.outside)}
+		u := victimset.Unit{Cost: e.cost, Charges: g.addCharges(e.pods), Term: g.termOf(e.queue, e.leaving || e.outside)}
 		if e.group != nil {
 			surplus = e.group.surplus
 			u.Group, u.Spends = group, 1
@@ -285,7 +285,13 @@ func (g *gangProblem) termOf(queue int, exempt bool) uint64 {
 	return termOfClaim(height)
 }
 
-// pdbsOver returns the charges for the pods of a unit.
+// addCharges adds the charges for the pods of a unit, and returns their range.
+func (g *gangProblem) addCharges(pods []int32) [2]int32 {
+	from := len(g.numbers.Charges)
+	g.numbers.Charges = append(g.numbers.Charges, g.pdbsOver(pods)...)
+	return [2]int32{int32(from), int32(len(g.numbers.Charges))}
+}
+
 func (g *gangProblem) pdbsOver(pods []int32) (charges []int32) {
 	c := g.query.cluster
 	if g.violating != nil {

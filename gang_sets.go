@@ -15,7 +15,7 @@ import (
 // Steps of that search for each level of the cost. A step takes some tens of nanoseconds.
 const (
 	defaultSetSteps = 30_000
-	bestSetSteps    = 600_000
+	bestSetSteps    = 300_000
 )
 
 // searchSets returns the plan of that search, nil if it has none or the dry runs reject it. Without

@@ -79,7 +79,7 @@ type testedNode struct {
 	run         DryRun  // nil: it has not begun
 	cpu, memory int64   // taken
 	members     int     // how many of placing.order the dry run has heard of
-	never bool // it stays infeasible for alike members: none can go where it would attract the next
+	never       bool    // it stays infeasible for alike members: none can go where it would attract the next
 	known       bool    // score is up to date
 	score       float64 // -1 if the node is infeasible
 }

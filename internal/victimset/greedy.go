@@ -108,7 +108,7 @@ func (s *Search) play(m *move, noise float64) {
 	case m.unit != nowhere && s.mayTake(m.unit):
 		price = s.price(m.unit)
 		s.take(m.unit)
-	case m.node != nowhere && s.slots[m.node] < min(s.problem.Nodes[m.node].Most, s.request.Workers):
+	case m.node != nowhere && s.slots[m.node] < s.reach[m.node]:
 		for d, amount := range s.problem.Worker {
 			s.need[d] = amount * int64(s.slots[m.node]+1)
 		}

@@ -26,9 +26,12 @@ func (a attempt) rough() attempt {
 
 // movesIn returns the moves of the current domain.
 func (s *Search) movesIn(payers []int32) []move {
-	list := make([]move, 0, len(s.domain))
+	var list []move
 	units := slices.Clone(payers)
 	for _, node := range s.domain {
+		if s.reach[node] == 0 {
+			continue
+		}
 		list = append(list, onNode(node))
 		for _, share := range s.onNode[node] {
 			unit := s.problem.Shares[share].Unit
@@ -96,6 +99,9 @@ func (s *Search) byPromise(list []move) []move {
 
 // draw returns one of the moves, mostly of the first.
 func (s *Search) draw(all []move) move {
+	if len(all) == 0 {
+		return onNode(s.domain[s.random.IntN(len(s.domain))])
+	}
 	among := min(len(all), sampled<<s.random.IntN(8))
 	return all[s.random.IntN(among)]
 }
@@ -111,9 +117,15 @@ func (s *Search) sample(all []move) []move {
 	return list
 }
 
-// nodesOf returns the nodes of some moves, and one of the domain so that there is any.
-func (s *Search) nodesOf(list []move) []int32 {
-	nodes := []int32{s.domain[s.random.IntN(len(s.domain))]}
+// nodesOf returns where other members may go in a round: anywhere in a small domain, else to the
+// nodes of some moves, and a few more that are of no use to workers.
+func (s *Search) nodesOf(list []move) (nodes []int32) {
+	if len(s.domain) <= sampled {
+		return s.domain
+	}
+	for range sampled / 4 {
+		nodes = append(nodes, s.domain[s.random.IntN(len(s.domain))])
+	}
 	for _, m := range list {
 		if m.node != nowhere {
 			nodes = append(nodes, m.node)

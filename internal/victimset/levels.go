@@ -2,6 +2,7 @@ package victimset
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"math/bits"
 	"math/rand/v2"
@@ -95,20 +96,20 @@ func (s *Search) narrowest(violations int64) attempt {
 
 // tops returns the priorities that tell levels apart, ascending. The very first admits no unit.
 func (s *Search) tops(own int64) []int64 {
-	tops, lowest := []int64{math.MinInt64}, int64(math.MaxInt64)
+	seen := map[int64]bool{math.MinInt64: true}
+	last, lowest := int64(math.MinInt64), int64(math.MaxInt64)
 	for i := range s.problem.Units {
 		cost := &s.problem.Units[i].Cost
-		if cost.Own <= own && cost.Top != tops[len(tops)-1] {
-			tops = append(tops, cost.Top)
+		if cost.Own <= own && cost.Top != last {
+			seen[cost.Top], last = true, cost.Top
 		}
 		if cost.Own == own {
 			lowest = min(lowest, cost.Top)
 		}
 	}
-	slices.Sort(tops)
 
 	// Below the lowest own victim a level is the same as without own victims.
-	return slices.DeleteFunc(slices.Compact(tops), func(top int64) bool { return own == 1 && top < lowest })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(seen)), func(top int64) bool { return own == 1 && top < lowest })
 }
 
 // within returns the best attempt in a level. A term that is not met as things stand takes further
@@ -226,7 +227,7 @@ func (s *Search) inDomains(payers []int32) attempt {
 }
 
 // couldDo reports whether a domain has enough slots with all admitted units gone, and a node for
-// each other member.
+// each other member. It notes the reach of its nodes.
 func (s *Search) couldDo(domain []int32) bool {
 	s.enter(domain)
 	unplaced := slices.Clone(s.request.Others)
@@ -240,11 +241,9 @@ func (s *Search) couldDo(domain []int32) bool {
 				s.need[d] = min(s.need[d], math.MaxInt64-amount) + amount // a pod may be in two units
 			}
 		}
-		s.setSlots(node, s.fitting(node, s.need))
+		s.reach[node] = s.fitting(node, s.need)
+		s.setSlots(node, s.reach[node])
 		unplaced = slices.DeleteFunc(unplaced, func(m Member) bool { return !lacks(s.need, m.Request) && m.Allowed(node) })
-		if s.missingSlots() == 0 && len(unplaced) == 0 {
-			return true
-		}
 	}
-	return false
+	return s.missingSlots() == 0 && len(unplaced) == 0
 }

@@ -36,6 +36,7 @@ type Problem struct {
 	Shares  []Share
 	Amounts []int64
 	PDBs    []int64 // how many evictions each allows
+	Charges []int32 // the PDBs of units, once for each pod that they match
 	Respect bool    // no PDB may be violated
 	Surplus []int64 // by elastic group: how many single pods it may lose
 }
@@ -50,7 +51,8 @@ type Node struct {
 // A Unit is what is evicted at once: a pod, an atomic group, or the end of an elastic group.
 type Unit struct {
 	Cost score.Plan // without violations
-	PDBs []int32    // those that it is charged to, once for each pod
+	// Charges is its range of Problem.Charges. Without a pointer, the collector skips the units.
+	Charges [2]int32
 	// Term is the bit of what the quota demands of a plan with this unit; zero for nothing.
 	Term uint64
 	// Spends is how much it takes of the surplus of Group. The end of a group takes all of it.

@@ -21,6 +21,7 @@ type Search struct {
 
 	// What the level admits; see levels.go.
 	admitted       []bool  // by unit
+	reach          []int   // by node: its slots with all admitted units gone
 	pays           []int64 // by unit: how much it alone takes off the shortfall
 	terms          uint64  // that are being met
 	banned         uint64  // terms beyond mostTerms
@@ -56,7 +57,7 @@ func New(p *Problem) *Search {
 		ofUnit: make([]int32, len(p.Units)+1), onNode: make([][]int32, len(p.Nodes)),
 		admitted: make([]bool, len(p.Units)), taken: make([]bool, len(p.Units)),
 		charged: make([]int64, len(p.PDBs)), spent: make([]int64, len(p.Surplus)),
-		inDomain: make([]bool, len(p.Nodes)), slots: make([]int, len(p.Nodes)),
+		inDomain: make([]bool, len(p.Nodes)), slots: make([]int, len(p.Nodes)), reach: make([]int, len(p.Nodes)),
 	}
 	counts := make([]int, len(p.Nodes))
 	for _, share := range p.Shares {
@@ -210,7 +211,7 @@ func (s *Search) count(unit int32, sign int64) {
 // charge counts a violation for each eviction beyond what a PDB allows. That overstates a pod under
 // several PDBs, and is zero exactly if there is none.
 func (s *Search) charge(u *Unit, sign int64) {
-	for _, pdb := range u.PDBs {
+	for _, pdb := range s.problem.Charges[u.Charges[0]:u.Charges[1]] {
 		allowed, before := s.problem.PDBs[pdb], s.charged[pdb]
 		s.charged[pdb] += sign
 		s.violations += max(before+sign-allowed, 0) - max(before-allowed, 0)
