@@ -29,6 +29,13 @@ func (c *Cluster) outranks(preemptor *Pod, priority int32, anyPriority bool, v *
 	return queue != preemptor.Queue && c.standingOf(queue, v.Priority) == inQuota && c.standingOf(preemptor.Queue, priority) == inQuota
 }
 
+// awaits reports whether a nominated preemptor waits for a pod that terminates on its node. It does
+// for other queues' pods of any priority: giving the nomination up would let the victims that it
+// has reclaimed from come back, in a cycle.
+func awaits(preemptor *Pod, priority int32, anyPriority bool, v *Victim) bool {
+	return v.Priority < ceiling(priority, anyPriority) || v.Pods[0].Queue != preemptor.Queue
+}
+
 // yields is the function of that name with what the queues add: outside the quotas a nomination
 // yields to a higher priority, and a ByPriority pod takes the place of one that borrows.
 func (c *Cluster) yields(nominated, preemptor *Pod, priority int32) bool {

@@ -378,7 +378,8 @@ func (q *gangQuery) leaving() []*Victim {
 			if p.Termination != TerminatingByPreemption {
 				continue
 			}
-			if v := c.Release().PodVictim(p, n, c.Groups()); q.mayEvict(v) {
+			v := c.Release().PodVictim(p, n, c.Groups())
+			if awaits(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) && q.eligible(v) {
 				leaving = append(leaving, v)
 			}
 		}
@@ -391,6 +392,10 @@ func (q *gangQuery) mayEvict(v *Victim) bool {
 	if !q.cluster.outranks(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) || q.reclaimable != nil && !q.reclaimable(v) {
 		return false
 	}
+	return q.eligible(v)
+}
+
+func (q *gangQuery) eligible(v *Victim) bool {
 	return q.Eligible == nil || v.affected(func(n *Node) bool {
 		return !q.interrupt() && q.Eligible(q.gang.Members[0], v, n)
 	})

@@ -252,7 +252,7 @@ func (q *query) mayNot(code func(*nodeSlot) Code) *Result {
 		if p.Termination != TerminatingByPreemption {
 			continue
 		}
-		if v := q.cluster.release.PodVictim(p, slot.node, q.cluster.groups); q.mayEvict(v, slot.node) {
+		if v := q.cluster.release.PodVictim(p, slot.node, q.cluster.groups); q.awaits(v, slot.node) {
 			leaving = append(leaving, v)
 		}
 	}
@@ -272,9 +272,9 @@ func byImportance(victims []*Victim) []*Pod {
 	return pods
 }
 
-// mayEvict reports whether the preemptor may evict a victim on the node.
-func (q *query) mayEvict(v *Victim, on *Node) bool {
-	return q.cluster.outranks(q.preemptor, q.preemptor.Priority, q.AnyPriority, v) && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
+// awaits reports whether the preemptor waits for a victim that terminates on the node.
+func (q *query) awaits(v *Victim, on *Node) bool {
+	return awaits(q.preemptor, q.preemptor.Priority, q.AnyPriority, v) && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
 }
 
 // nominationOf returns the node that the preemptor is nominated to: what the
