@@ -123,7 +123,8 @@ func newQueueTree(list []*Queue) (*quota.Tree, error) {
 
 // countQueues makes these the queues and counts every pod, all of whose queues are leaves of them.
 func (c *Cluster) countQueues(list []*Queue, tree *quota.Tree) {
-	if c.queues = (queueState{}); len(list) == 0 {
+	c.queues = (queueState{})
+	if len(list) == 0 {
 		return
 	}
 	c.queues = queueState{list: list, usage: quota.NewUsage(tree), nominated: quota.NewUsage(tree),
@@ -179,7 +180,8 @@ func (c *Cluster) enterQueue(id int32) {
 	}
 	e := c.pods.at(id)
 	q, _ := s.usage.Find(e.pod.Queue)
-	if s.ofPod[id] = int32(q); e.home != none && e.pod.Termination != NotTerminating {
+	s.ofPod[id] = int32(q)
+	if e.home != none && e.pod.Termination != NotTerminating {
 		s.ofPod[id] = ^int32(q)
 	}
 	c.account(id, +1)
@@ -231,7 +233,8 @@ func (c *Cluster) setPodGroup(key objectKey, g *PodGroup) {
 	if g.elastic() {
 		c.elasticGroups++
 	}
-	if c.groups.pod[key] = g; g == nil {
+	c.groups.pod[key] = g
+	if g == nil {
 		delete(c.groups.pod, key)
 	}
 }

@@ -138,6 +138,7 @@ func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node
 	return b
 }
 
+// findLent looks for the one asked resource. With several, rule 6 may hold by any, and bounds none.
 func (b *nodeBounds) findLent() {
 	b.onlyAsked, b.lent = none, none
 	for r := range b.tenancy.plan.requested {
@@ -170,7 +171,8 @@ func (b *nodeBounds) borrowedEnough() bool {
 			largest := total
 			for k := i + 1; k < len(b.items); k++ {
 				if amount := b.amounts[k*width+b.lent]; b.items[k].borrower == q {
-					total, largest = total+amount, max(largest, amount)
+					total += amount
+					largest = max(largest, amount)
 				}
 			}
 			total = min(total, max(saturated(b.tenancy.plan.excess(q, b.onlyAsked)-1, largest), 0))
@@ -197,7 +199,8 @@ func (t *tenancy) costToFix(b breach, most access) score.Plan {
 	return score.Unreachable
 }
 
-// beat narrows the bounds to plans that may be as good as one of that cost.
+// beat narrows the bounds to plans that may be as good as one of that cost. Its top priority limits
+// theirs only if no criterion before that can be improved on.
 func (b *nodeBounds) beat(cost score.Plan) {
 	if cost.Violations == 0 && (cost.Own == 0 || b.tenancy.plan.after.Len() == 1) {
 		b.top = cost.Top
@@ -231,7 +234,8 @@ func (b *nodeBounds) read(node int) {
 		if ref >= 0 {
 			cost = score.PlanOfPod(priority, table.Start(node, i))
 		}
-		if b.add(id, b.tenancy.accessTo(id), cost, ref >= 0) {
+		if b.counts(id, cost) {
+			b.add(id, cost, ref >= 0)
 			for _, d := range b.demands {
 				b.amounts = append(b.amounts, table.Request(node, i, d.Dim))
 			}
@@ -243,20 +247,28 @@ func (b *nodeBounds) read(node int) {
 func (b *nodeBounds) readElastic(u *groupUnit, node int) {
 	c := b.tenancy.cluster
 	for _, id := range u.members {
-		if access := b.tenancy.accessTo(id); access != accessNone && c.slotOf(id).index == node {
-			if p := c.pods.at(id).pod; b.add(id, access, score.PlanOfPod(p.Priority, startOf(p.Start)), false) {
-				for _, d := range b.demands {
-					b.amounts = append(b.amounts, c.engine.amount(p, d.Dim))
-				}
+		if b.tenancy.accessTo(id) == accessNone || c.slotOf(id).index != node {
+			continue
+		}
+		p := c.pods.at(id).pod
+		if cost := score.PlanOfPod(p.Priority, startOf(p.Start)); b.counts(id, cost) {
+			b.add(id, cost, false)
+			for _, d := range b.demands {
+				b.amounts = append(b.amounts, c.engine.amount(p, d.Dim))
 			}
 		}
 	}
 }
 
-func (b *nodeBounds) add(id int32, access access, cost score.Plan, plain bool) bool {
-	if cost.Top > b.top || len(b.gone) > 0 && b.gone[id] {
-		return false
-	}
+// counts reports whether a victim is still there, and could be in a plan that wins.
+func (b *nodeBounds) counts(id int32, cost score.Plan) bool {
+	return cost.Top <= b.top && (len(b.gone) == 0 || !b.gone[id])
+}
+
+// add adds an item. Only a plain pod that is reclaimed has a borrower: rule 6 puts back less of a
+// group than it frees, and passes over the others.
+func (b *nodeBounds) add(id int32, cost score.Plan, plain bool) {
+	access := b.tenancy.accessTo(id)
 	if access == accessOwn {
 		cost.Own = 1
 	}
@@ -266,7 +278,6 @@ func (b *nodeBounds) add(id int32, access access, cost score.Plan, plain bool) b
 		q = none
 	}
 	b.items = append(b.items, boundItem{cost, access, exempt, q})
-	return true
 }
 
 // of returns the bound for so many members on the node that was read last: the least for a plan
@@ -293,15 +304,18 @@ func (b *nodeBounds) of(node, members int) score.Plan {
 	}
 	least := b.upTo(accessReclaim)
 	if has[accessOwn] && !least.Reachable() {
-		if least = b.upTo(accessOwn); least.Reachable() && !exempt {
+		least = b.upTo(accessOwn)
+		if least.Reachable() && !exempt {
 			least = least.AtLeast(b.costToStay())
 		}
 	} else if has[accessOwn] && b.unmetCost.Own > 0 { // its own victims then cost nothing extra
 		least = b.upTo(accessOwn)
 	}
-	if least = least.AtLeast(b.unmetCost); has[accessIfClaims] {
+	least = least.AtLeast(b.unmetCost)
+	if has[accessIfClaims] {
 		if cost := b.upTo(accessIfClaims).AtLeast(b.unmetCost); cost.Compare(least) < 0 {
-			if cost = cost.AtLeast(b.costToClaim()); cost.Compare(least) < 0 {
+			cost = cost.AtLeast(b.costToClaim())
+			if cost.Compare(least) < 0 {
 				least = cost
 			}
 		}
@@ -331,6 +345,8 @@ func (b *nodeBounds) upTo(most access) score.Plan {
 	return bound
 }
 
+// costToStay bounds what rule 7 adds to a plan with a victim in its own queue: further victims
+// there, until the queue is no longer over.
 func (b *nodeBounds) costToStay() score.Plan {
 	if b.stayCost == nil {
 		cost := b.tenancy.costToFix(b.tenancy.plan.goesOver(), accessOwn)

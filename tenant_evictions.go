@@ -58,7 +58,8 @@ func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, 
 	t := &tenancy{evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority, small: c.small(),
 		ofPod: make(map[int32]*eviction), ofUnit: make(map[*groupUnit][]*eviction), under: make(map[int][]int32),
 		pools: make(map[int][]*eviction), reasons: make(map[breach]string)}
-	if t.plan.before = quota.NewUsage(noQueues); len(c.queues.list) > 0 {
+	t.plan.before = quota.NewUsage(noQueues)
+	if len(c.queues.list) > 0 {
 		t.plan.before = c.queues.usage.Clone()
 	}
 	t.plan.standing, t.plan.nominated = c.standingOf(t.preemptor.Queue, priority), c.queues.nominated
@@ -69,7 +70,9 @@ func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, 
 			t.plan.before.Add(q, t.quotaOf(c.pods.at(id).pod), -1)
 		}
 	}
-	t.plan.after, t.plan.requested, t.leaves = t.plan.before.Clone(), t.quotaOf(), make([]leafView, t.plan.before.Len())
+	t.plan.after = t.plan.before.Clone()
+	t.plan.requested = t.quotaOf()
+	t.leaves = make([]leafView, t.plan.before.Len())
 	return t
 }
 
@@ -101,7 +104,8 @@ func (t *tenancy) request(sign int64, members ...*Pod) {
 func (t *tenancy) surveyLeaves(thorough bool) {
 	for q := range t.leaves {
 		l := &t.leaves[q]
-		if l.access = accessOwn; q == t.plan.home || t.plan.after.Inner(q) || t.plan.after.ByPriority(q) {
+		l.access = accessOwn
+		if q == t.plan.home || t.plan.after.Inner(q) || t.plan.after.ByPriority(q) {
 			continue
 		}
 		if l.side == nil {
@@ -119,7 +123,8 @@ func (t *tenancy) surveyLeaves(thorough bool) {
 		case thorough || claim.excess/2 <= t.plan.requested[claim.resource]:
 			l.access = accessIfClaims
 		default: // earning the claim would take many more victims than making room
-			l.access, l.barred, t.narrowed = accessNone, claim, true
+			l.access, l.barred = accessNone, claim
+			t.narrowed = true
 		}
 	}
 	clear(t.pools)
@@ -174,9 +179,11 @@ func (t *tenancy) on(node int) []*eviction {
 			list = t.appendPod(list, ref)
 			continue
 		}
-		from := len(list)
-		list = t.appendUnit(list, c.engine.units[^ref])
-		list = list[:from+len(slices.DeleteFunc(list[from:], func(e *eviction) bool { return !slices.Contains(e.victim.Nodes, c.nodes[node]) }))]
+		for _, e := range t.appendUnit(nil, c.engine.units[^ref]) {
+			if slices.Contains(e.victim.Nodes, c.nodes[node]) {
+				list = append(list, e)
+			}
+		}
 	}
 	slices.Reverse(list) // rows begin with the most important
 	return t.inOrder(list)
@@ -197,7 +204,8 @@ func (t *tenancy) pool(queue int) []*eviction {
 		if u := t.cluster.unitOf[id]; u == nil {
 			list = t.appendPod(list, id)
 		} else if !seen[u] {
-			seen[u], list = true, t.appendUnit(list, u)
+			seen[u] = true
+			list = t.appendUnit(list, u)
 		}
 	}
 
@@ -304,7 +312,8 @@ func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
 	c := t.cluster
 	whole, minimum := c.victimIn(u), c.minimumOf(u)
 	if minimum == 0 {
-		if !slices.ContainsFunc(whole.Pods, func(p *Pod) bool { return p.Queue != whole.Pods[0].Queue }) && t.permits(whole) {
+		spansQueues := slices.ContainsFunc(whole.Pods, func(p *Pod) bool { return p.Queue != whole.Pods[0].Queue })
+		if !spansQueues && t.permits(whole) {
 			list = append(list, t.newEviction(whole, u.members))
 		}
 		return list
@@ -314,7 +323,9 @@ func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
 	var ids []int32
 	for i, p := range whole.Pods {
 		if p.Termination == NotTerminating {
-			running.Pods, running.Nodes, ids = append(running.Pods, p), append(running.Nodes, whole.Nodes[i]), append(ids, u.members[i])
+			running.Pods = append(running.Pods, p)
+			running.Nodes = append(running.Nodes, whole.Nodes[i])
+			ids = append(ids, u.members[i])
 		}
 		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
 		if !t.permits(v) {
@@ -323,7 +334,8 @@ func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
 		if e := t.newEviction(v, u.members[i:i+1]); e.leaving {
 			list = append(list, e)
 		} else {
-			e.group, g.singles = g, append(g.singles, e)
+			e.group = g
+			g.singles = append(g.singles, e)
 		}
 	}
 	g.surplus = max(len(ids)-minimum, 0)

@@ -40,7 +40,8 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 			s.found, s.bestCost = true, best.bestCost
 		}
 		s.extend()
-		if room.steps -= 1 + len(members) + smallClusterSteps - s.steps; s.err == nil && (s.cut || room.steps < 0) {
+		room.steps -= 1 + len(members) + smallClusterSteps - s.steps
+		if s.err == nil && (s.cut || room.steps < 0) {
 			s.err = errOutOfSteps
 		}
 		if s.err != nil || !s.found || best != nil && s.bestCost == best.bestCost {
@@ -210,7 +211,8 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 		if placed || err != nil {
 			return placed, err
 		}
-		if a.nodes[i] = nil; alikeToTheEnd {
+		a.nodes[i] = nil
+		if alikeToTheEnd {
 			break // filling the nodes in order places as many of one kind as any other way
 		}
 	}
@@ -220,7 +222,8 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 // takes reports whether a member fits on a node beside those before it.
 func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	q := a.q
-	if a.steps--; a.steps < 0 {
+	a.steps--
+	if a.steps < 0 {
 		return false, errOutOfSteps
 	}
 	if err := q.ctx.Err(); err != nil {
@@ -233,7 +236,8 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	a.steps -= 20 // which is about what beginning a dry run takes
 	a.nodes[member] = n
 	test, err := q.startRun(member, a.nodes, a.gone)
-	if a.nodes[member] = nil; err != nil {
+	a.nodes[member] = nil
+	if err != nil {
 		return false, err
 	}
 	return test.passes()

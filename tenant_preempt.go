@@ -54,7 +54,8 @@ func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selec
 	} else {
 		selection.Status = s.refusal(node)
 	}
-	if s.stopped(0); s.err != nil {
+	s.noteContext()
+	if s.err != nil {
 		return Selection{}, s.err
 	}
 	a.workers.Put(t)
@@ -133,7 +134,8 @@ func (a *podArbiter) legal(victims []*Victim) bool {
 		if id < 0 || c.slotOf(id) == nil {
 			return false
 		}
-		if left[id] = true; c.unitOf[id] == nil {
+		left[id] = true
+		if c.unitOf[id] == nil {
 			list = t.appendPod(list, id)
 		} else {
 			list = t.appendUnit(list, c.unitOf[id])
@@ -146,7 +148,8 @@ func (a *podArbiter) legal(victims []*Victim) bool {
 		for _, id := range e.pods {
 			delete(left, id)
 		}
-		if t.take(e); e.minimum().found() {
+		t.take(e)
+		if e.minimum().found() {
 			return false
 		}
 	}

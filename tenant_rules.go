@@ -111,7 +111,7 @@ const (
 func (b breach) found() bool { return b.rule != 0 }
 
 // Rule 2, limit: the preemptor's queue and its ancestors are within their limits in every resource
-// that is requested.
+// that is requested. A limit that is exceeded in another one is not made worse, and blocks nothing.
 func (p *tenantPlan) limit() breach {
 	for q := p.home; q != quota.None; q = p.after.Parent(q) {
 		for r, amount := range p.requested {
@@ -124,7 +124,8 @@ func (p *tenantPlan) limit() breach {
 }
 
 // Rule 3, minimum: a group that loses pods keeps at least MinCount, or none. A group without a
-// minimum is one eviction, so it keeps none.
+// minimum is one eviction, so it keeps none. Pods below the minimum would hold resources without
+// doing any work.
 func (e *eviction) minimum() breach {
 	if e.group != nil && e.group.lost > e.group.surplus {
 		return breach{rule: ruleMinimum, queue: e.queue}
@@ -133,9 +134,11 @@ func (e *eviction) minimum() breach {
 }
 
 // Rule 4, priority, is [Cluster.outranks] and Eligible. In an elastic group both apply pod by pod.
+// A strict order keeps two pods from evicting each other in turn.
 
 // Rule 5, claim: for each foreign victim, the preemptor's branch is over in no asked resource, and
-// something is asked.
+// something is asked. A guarantee entitles a queue to that much and no more, and a preemptor that
+// ended up borrowing could be evicted by its victim.
 func (p *tenantPlan) claim() breach {
 	for _, e := range p.evictions {
 		if !e.foreign() {
@@ -164,7 +167,8 @@ func (p *tenantPlan) claimOf(branch int) breach {
 }
 
 // Rule 6, borrowed: with any one foreign unit put back, every queue on its side is over in some
-// asked resource that the unit holds. So the last unit may take its queue below the guarantee.
+// asked resource that the unit holds. So the last unit may take its queue below the guarantee;
+// otherwise one large job could keep borrowed resources for ever.
 func (p *tenantPlan) borrowed() breach {
 	for _, e := range p.evictions {
 		for _, q := range e.side {
@@ -215,7 +219,8 @@ func (p *tenantPlan) excess(q, r int) int64 {
 }
 
 // Rule 7, stay: a plan with victims in its own queue does not take that queue from not over to
-// over in any asked resource.
+// over in any asked resource. Otherwise a small pod reclaims, a larger one of its queue replaces it
+// and borrows, and the other queue does the same, in a cycle.
 func (p *tenantPlan) stay() breach {
 	if b := p.goesOver(); b.found() && slices.ContainsFunc(p.evictions, (*eviction).own) {
 		return b

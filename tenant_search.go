@@ -44,7 +44,8 @@ type lack struct {
 	frees   []int64 // parallel to nearby
 }
 
-// Limits of one search, in steps: an eviction tried, eight sorted for a bound, or 64 skipped.
+// Limits of one search, in steps: an eviction tried, eight sorted for a bound, or 64 skipped. The
+// sets of victims are exponentially many, and a decision may search every node.
 const (
 	firstPlanSteps = 2_000
 	bestPlanSteps  = 20_000
@@ -64,7 +65,8 @@ func (t *tenancy) newSearch(room trial, compare func(a, b score.Plan) int, steps
 func (c *Cluster) small() bool {
 	pods := 0
 	for _, s := range c.slots {
-		if pods += len(s.pods); pods > smallCluster {
+		pods += len(s.pods)
+		if pods > smallCluster {
 			return false
 		}
 	}
@@ -112,24 +114,31 @@ func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, compare
 	return s
 }
 
-// stopped reports whether the search is over, and counts steps.
-func (s *tenantSearch) stopped(steps int) bool {
+// noteContext makes the end of the context the search's error.
+func (s *tenantSearch) noteContext() {
 	if s.err == nil && s.tenancy.ctx.Err() != nil {
 		s.err = context.Cause(s.tenancy.ctx)
 	}
-	if s.err != nil || s.found && s.compare == nil {
-		return true
+}
+
+// done reports whether the search has failed, or has the first plan where that is all it wants.
+func (s *tenantSearch) done() bool { return s.err != nil || s.found && s.compare == nil }
+
+// step counts one step of a search that is not done.
+func (s *tenantSearch) step() {
+	s.noteContext()
+	if !s.done() {
+		s.steps--
+		s.cut = s.cut || s.steps < 0
 	}
-	s.steps -= steps
-	s.cut = s.cut || s.steps < 0
-	return s.steps < 0
 }
 
 // passOver counts the work of skipping an eviction in a list. Those of the plan are free, so that a
 // plan with many victims does not run out of steps.
 func (s *tenantSearch) passOver(e *eviction) {
 	if !e.taken {
-		if s.passed++; s.passed%64 == 0 {
+		s.passed++
+		if s.passed%64 == 0 {
 			s.steps--
 		}
 	}
@@ -158,15 +167,25 @@ func (s *tenantSearch) fits() bool {
 	return err == nil && status.Fits()
 }
 
-func (s *tenantSearch) evict(e *eviction) { s.tenancy.take(e); s.vacate(e) }
-func (s *tenantSearch) spare(e *eviction) { s.tenancy.release(e); s.restore(e) }
+// evict adds an eviction to the plan and the dry run, and spare takes it out of both.
+
+func (s *tenantSearch) evict(e *eviction) {
+	s.tenancy.take(e)
+	s.vacate(e)
+}
+
+func (s *tenantSearch) spare(e *eviction) {
+	s.tenancy.release(e)
+	s.restore(e)
+}
 
 // usable reports whether an eviction may be added. The end of a group replaces single pods of it
 // only on the way to the first plan: other branches reach the same sets.
 func (s *tenantSearch) usable(e *eviction) bool {
 	g := e.group
+	outOfScope := s.only != nil && (g != s.only || e.ends())
 	switch {
-	case e.taken || e.excluded || s.only != nil && (g != s.only || e.ends()):
+	case e.taken || e.excluded || outOfScope:
 		return false
 	case g == nil:
 		return true
@@ -180,13 +199,17 @@ func (s *tenantSearch) usable(e *eviction) bool {
 func (s *tenantSearch) extend() {
 	cost := score.Free
 	if s.found {
-		if cost = s.tenancy.priceOf(s.tenancy.plan.evictions); !s.improves(cost) {
+		cost = s.tenancy.priceOf(s.tenancy.plan.evictions)
+		if !s.improves(cost) {
 			return
 		}
 	}
 	helpers, short, possible := s.scarcest(cost)
 	unmet := s.tenancy.plan.unmet()
-	if !possible || unmet.found() && !s.mayFree(unmet, cost) {
+	if possible && unmet.found() {
+		possible = s.mayFree(unmet, cost)
+	}
+	if !possible {
 		return
 	}
 	inQueue := func(e *eviction) bool {
@@ -226,7 +249,8 @@ func (s *tenantSearch) scarcest(cost score.Plan) (helpers []*eviction, short, po
 			if e.taken {
 				missing -= l.frees[i]
 			} else if l.frees[i] > 0 && s.usable(e) && s.improves(cost.Plus(e.cost)) {
-				list, s.offers = append(list, e), append(s.offers, offer{e.cost, l.frees[i]})
+				list = append(list, e)
+				s.offers = append(s.offers, offer{e.cost, l.frees[i]})
 			}
 		}
 		if missing <= 0 {
@@ -247,11 +271,13 @@ func (s *tenantSearch) mayFree(b breach, cost score.Plan) bool {
 	s.offers = s.offers[:0]
 	missing := b.excess
 	for _, e := range s.tenancy.pool(b.queue) {
-		if b.excess == 0 || missing <= 0 && !s.found {
+		covered := missing <= 0 && !s.found // with a plan to beat, the bound needs all offers
+		if b.excess == 0 || covered {
 			break
 		}
 		if amount := e.freed[b.resource]; amount > 0 && s.usable(e) && s.improves(cost.Plus(e.cost)) {
-			s.offers, missing = append(s.offers, offer{e.cost, amount}), saturated(missing, -amount)
+			s.offers = append(s.offers, offer{e.cost, amount})
+			missing = saturated(missing, -amount)
 		} else {
 			s.passOver(e)
 		}
@@ -297,7 +323,8 @@ func (s *tenantSearch) blockersFirst() []*eviction {
 	possible := s.fits()
 	var blockers []*eviction
 	for _, e := range slices.Backward(all) {
-		if s.restore(e); possible && !s.found && !s.fits() {
+		s.restore(e)
+		if possible && !s.found && !s.fits() {
 			s.vacate(e)
 			blockers = append(blockers, e)
 		}
@@ -319,11 +346,13 @@ func (s *tenantSearch) branch(list []*eviction, pass func(*eviction) bool) {
 			s.passOver(e)
 			continue
 		}
-		if s.stopped(1) {
+		s.step()
+		if s.done() || s.cut {
 			break
 		}
 		s.try(e)
-		e.excluded, tried = true, append(tried, e)
+		e.excluded = true
+		tried = append(tried, e)
 	}
 	for _, e := range tried {
 		e.excluded = false
@@ -341,20 +370,23 @@ func (s *tenantSearch) try(e *eviction) {
 			}
 		}
 	}
-	s.tenancy.take(e)
-	switch b := cmp.Or(e.minimum(), s.tenancy.plan.borrowed()); {
+	t := s.tenancy
+	t.take(e)
+	respected := e.covered && t.evaluator.Budgets == BudgetsRespected
+	switch b := cmp.Or(e.minimum(), t.plan.borrowed()); {
 	case b.found():
 		s.obstacle = cmp.Or(s.obstacle, b)
-	case e.covered && s.tenancy.evaluator.Budgets == BudgetsRespected && s.tenancy.violationsOf(s.tenancy.plan.evictions) > 0:
-		if victims := s.tenancy.victimsOf(s.tenancy.plan.evictions); s.guarded == nil {
-			_, s.guarded = protect(victims, s.tenancy.cluster.coverage(victims))
+	case respected && t.violationsOf(t.plan.evictions) > 0:
+		if s.guarded == nil {
+			victims := t.victimsOf(t.plan.evictions)
+			_, s.guarded = protect(victims, t.cluster.coverage(victims))
 		}
 	default:
 		s.vacate(e)
 		s.extend()
 		s.restore(e)
 	}
-	s.tenancy.release(e)
+	t.release(e)
 	for _, single := range replaced {
 		s.evict(single)
 	}
@@ -366,7 +398,9 @@ func (s *tenantSearch) record() {
 	if s.only == nil {
 		s.minimize()
 	}
-	if cost := s.tenancy.priceOf(s.tenancy.plan.evictions); s.err == nil && (!s.found || s.compare(cost, s.bestCost) < 0) {
+	cost := s.tenancy.priceOf(s.tenancy.plan.evictions)
+	better := !s.found || s.compare(cost, s.bestCost) < 0
+	if s.err == nil && better {
 		s.best, s.bestCost, s.found = slices.Clone(s.tenancy.plan.evictions), cost, true
 	}
 	s.adopt(plan)

@@ -109,7 +109,8 @@ func (t *Tree) childrenFirst() ([]int, error) {
 	}
 	for i := 0; i < len(order); i++ {
 		if parent := t.parents[order[i]]; parent != None {
-			if children[parent]--; children[parent] == 0 {
+			children[parent]--
+			if children[parent] == 0 {
 				order = append(order, parent)
 			}
 		}

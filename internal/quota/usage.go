@@ -65,7 +65,8 @@ func (u Usage) addUp(q, r int, amount sum) {
 // Add adds amounts, by resource, to a leaf and its ancestors, or takes them away if sign is -1.
 func (u Usage) Add(leaf int, amounts []int64, sign int64) {
 	for r, amount := range amounts {
-		if amount *= sign; amount != 0 {
+		amount *= sign
+		if amount != 0 {
 			u.addUp(leaf, r, sum{uint64(amount >> 63), uint64(amount)})
 		}
 	}
