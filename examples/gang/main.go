@@ -1,6 +1,7 @@
 // Gang clears room for a training job on a real cluster: the GPU nodes of a
 // production cluster at Alibaba, filled with the pods of its trace that ask for
-// GPUs (testdata/openb has the data and its licence).
+// GPUs (testdata/openb has the data and its licence). Like pods with whole GPUs are
+// joined into running gangs, which are evicted whole; the trace itself has none.
 //
 // The job is a gang: all of its workers start, or as many as -min says, or none.
 // Two planners decide which pods to evict for it. The one places the workers as
@@ -57,7 +58,7 @@ func run(args []string, stdout, stderr io.Writer, now clock) int {
 
 // compare asks both planners and reports what they say.
 func compare(cfg config, stdout io.Writer, now clock) error {
-	w, err := newWorld(cfg.nodes)
+	w, err := newWorld(cfg.nodes, cfg.running)
 	if err != nil {
 		return err
 	}
@@ -91,6 +92,7 @@ func (w *world) preempt(gang *preemption.Gang, planner preemption.Planner) (*pre
 // A config is what the flags say.
 type config struct {
 	nodes, workers, min int
+	running             int // pods in a running gang
 	gpus, cpus, memory  int64
 	priority            int
 	json, list          bool
@@ -109,6 +111,7 @@ func parse(args []string, help io.Writer) (config, error) {
 	flags.Int64Var(&cfg.cpus, "cpus", 32, "`CPUs` of a worker")
 	flags.Int64Var(&cfg.memory, "memory", 128, "`GiB` of memory of a worker")
 	flags.IntVar(&cfg.priority, "priority", 9999, "`priority` of the job; those of the trace are 9500, 7500 and 5500")
+	flags.IntVar(&cfg.running, "running", 8, "how many like `pods` of the trace form a running gang; 1: there are none")
 	flags.BoolVar(&cfg.list, "list", false, "list the nodes with who comes and who goes")
 	flags.BoolVar(&cfg.json, "json", false, "print JSON; latencies are in microseconds")
 	err := flags.Parse(args)
@@ -124,6 +127,8 @@ func parse(args []string, help io.Writer) (config, error) {
 		err = fmt.Errorf("-nodes %d: the trace has 1 to %d with GPUs", cfg.nodes, gpuNodes)
 	case cfg.workers < 1 || cfg.workers > 10_000:
 		err = fmt.Errorf("-workers %d: want 1 to 10000", cfg.workers)
+	case cfg.running < 1:
+		err = fmt.Errorf("-running %d: want 1 or more", cfg.running)
 	case cfg.min < 0 || cfg.min > cfg.workers:
 		err = fmt.Errorf("-min %d: the job has %d workers", cfg.min, cfg.workers)
 	case min(cfg.gpus, cfg.cpus, cfg.memory) < 0 || max(cfg.gpus, cfg.cpus, cfg.memory) > 100_000:

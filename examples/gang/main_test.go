@@ -41,7 +41,7 @@ func TestOutput(t *testing.T) {
 
 // TestLeastCostIsNoWorse compares the planners on several jobs.
 func TestLeastCostIsNoWorse(t *testing.T) {
-	w, err := newWorld(300)
+	w, err := newWorld(300, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,6 +121,7 @@ func TestUsageErrors(t *testing.T) {
 		"-nodes 0":             "the trace has 1 to 1213",
 		"-workers 0":           "want 1 to 10000",
 		"-workers 3 -min 4":    "the job has 3 workers",
+		"-running 0":           "want 1 or more",
 		"-gpus -1":             "want 0 to 100000",
 		"-priority 1000000001": "beyond a billion",
 		"-frob":                "flag provided but not defined: -frob",

@@ -68,11 +68,12 @@ func writeReport(out io.Writer, cfg config, w *world, plans []plan) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, `openb, a GPU cluster at Alibaba: %d of its %d nodes with GPUs, filled with %d pods.
 Taken are %.0f of %.0f GPUs, counted in thousandths and pooled per node.
+Like pods are joined into %d running gangs, each evicted whole or not at all.
 
 A training job of priority %d has %d workers and needs %s to start. Each asks for
 %d GPUs, %d CPUs and %d GiB.
 
-`, cfg.nodes, gpuNodes, w.pods, float64(w.used)/1000, float64(w.gpus)/1000,
+`, cfg.nodes, gpuNodes, w.pods, float64(w.used)/1000, float64(w.gpus)/1000, w.gangs,
 		cfg.priority, cfg.workers, needed(cfg), cfg.gpus, cfg.cpus, cfg.memory)
 	table(&b, plans)
 	for _, p := range plans {
@@ -112,6 +113,7 @@ func table(b *strings.Builder, plans []plan) {
 	line("outcome", func(p *plan) any { return p.Outcome })
 	line("workers placed", func(p *plan) any { return p.Placed })
 	line("nodes used", func(p *plan) any { return p.Nodes })
+	line("gangs evicted", func(p *plan) any { return p.result.Disruptions.PodGroups })
 	line("pods evicted", func(p *plan) any { return p.Victims })
 	for _, class := range trace.Classes {
 		line(fmt.Sprintf("%s, priority %d", class, trace.Priority[class]), func(p *plan) any { return p.VictimsByQoS[class] })

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 
 	"example.com/preemption"
@@ -15,14 +16,14 @@ const qosLabel = "qos"
 
 // A world is the cluster with what the report says of it.
 type world struct {
-	cluster    *preemption.Cluster
-	pods       int
-	gpus, used int64 // in thousandths
+	cluster     *preemption.Cluster
+	pods, gangs int
+	gpus, used  int64 // in thousandths
 }
 
 // newWorld places the pods of the trace that ask for GPUs on so many of its GPU
-// nodes by best fit.
-func newWorld(count int) (*world, error) {
+// nodes by best fit, and forms gangs of so many of them.
+func newWorld(count, gangSize int) (*world, error) {
 	nodes, err := loadNodes()
 	if err != nil {
 		return nil, err
@@ -50,9 +51,33 @@ func newWorld(count int) (*world, error) {
 		})
 		w.used += p.GPU
 	}
-	w.pods = len(state.Pods)
+	state.PodGroups = formGangs(state.Pods, gangSize)
+	w.pods, w.gangs = len(state.Pods), len(state.PodGroups)
 	w.cluster, err = preemption.NewCluster(state)
 	return w, err
+}
+
+// formGangs makes running gangs, of which the trace says nothing: pods with whole GPUs that are
+// alike in class and requests join in their order, so many to a gang.
+func formGangs(pods []*preemption.Pod, size int) (groups []*preemption.PodGroup) {
+	forming := make(map[string][]*preemption.Pod)
+	for _, p := range pods {
+		if size < 2 || p.Requests[trace.GPU] < 1000 {
+			continue
+		}
+		kind := fmt.Sprint(p.Priority, p.Requests)
+		forming[kind] = append(forming[kind], p)
+		if len(forming[kind]) < size {
+			continue
+		}
+		g := &preemption.PodGroup{Namespace: p.Namespace, Name: fmt.Sprint("gang-", len(groups)), Priority: p.Priority, DisruptionMode: preemption.DisruptAll}
+		for _, member := range forming[kind] {
+			member.Group = g.Name
+		}
+		groups = append(groups, g)
+		delete(forming, kind)
+	}
+	return groups
 }
 
 // loadNodes reads the nodes with GPUs.
