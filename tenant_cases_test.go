@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -48,28 +49,45 @@ type tenantCase struct {
 // TestTenantCases replays cases whose best plans an exhaustive search in another language found:
 // those of testdata, or of the file that TENANT_CASES names.
 func TestTenantCases(t *testing.T) {
+	cases, mismatches := replayTenantCases(t, 0)
+	for _, err := range mismatches {
+		t.Error(err)
+	}
+	fmt.Printf("tenants: %d cases, %d mismatches\n", cases, len(mismatches))
+}
+
+// Real clusters are too large to go through all plans. With enough bystanders these are too, and
+// 99 in 100 still get the best plan.
+func TestTenantCasesInALargerCluster(t *testing.T) {
+	cases, mismatches := replayTenantCases(t, 15)
+	t.Logf("%d cases, %d mismatches", cases, len(mismatches))
+	if 100*len(mismatches) > cases {
+		t.Error(errors.Join(mismatches...))
+	}
+}
+
+// replayTenantCases adds so many pods to each case, which request nothing on a node of their own.
+func replayTenantCases(t *testing.T, bystanders int) (cases int, mismatches []error) {
 	data, err := os.ReadFile(cmp.Or(os.Getenv("TENANT_CASES"), "testdata/tenants-random.jsonl"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	cases, mismatches := 0, 0
 	for lines := json.NewDecoder(bytes.NewReader(data)); lines.More(); cases++ {
 		var x tenantCase
 		if err := lines.Decode(&x); err != nil {
 			t.Fatalf("case %d: %v", cases+1, err)
 		}
-		if err := x.replay(t); err != nil {
-			mismatches++
-			t.Errorf("%s: %v", x.Name, err)
+		if err := x.replay(t, bystanders); err != nil {
+			mismatches = append(mismatches, fmt.Errorf("%s: %w", x.Name, err))
 		}
 	}
 	if cases == 0 {
 		t.Error("there are no cases")
 	}
-	fmt.Printf("tenants: %d cases, %d mismatches\n", cases, mismatches)
+	return cases, mismatches
 }
 
-func (x *tenantCase) replay(t *testing.T) error {
+func (x *tenantCase) replay(t *testing.T, bystanders int) error {
 	state, spared := preemption.ClusterState{Queues: x.Queues}, map[string]bool{}
 	for _, n := range x.Nodes {
 		allocatable := preemption.Resources{preemption.PodCount: 1 << 30}
@@ -85,6 +103,14 @@ func (x *tenantCase) replay(t *testing.T) error {
 		spared[p.Name] = p.Spared
 		state.Pods = append(state.Pods, &preemption.Pod{Name: p.Name, UID: p.Name, NodeName: p.Node, Queue: p.Queue, Group: p.Group,
 			Priority: p.Priority, Requests: p.Req, Start: time.Unix(p.Start, 0)})
+	}
+	if bystanders > 0 {
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: "aside"})
+	}
+	for i := range bystanders {
+		name := fmt.Sprint("bystander-", i)
+		spared[name] = true
+		state.Pods = append(state.Pods, &preemption.Pod{Name: name, NodeName: "aside"})
 	}
 	c, err := preemption.NewCluster(state)
 	if err != nil {
@@ -111,7 +137,7 @@ func (x *tenantCase) replay(t *testing.T) error {
 	}
 	slices.Sort(victims)
 	same := func(best []string) bool { return slices.Equal(victims, slices.Sorted(slices.Values(best))) }
-	if planOf(r).placed() != x.Best.Placed || !slices.ContainsFunc(x.Best.Victims, same) || !r.Exact {
+	if planOf(r).placed() != x.Best.Placed || !slices.ContainsFunc(x.Best.Victims, same) || bystanders == 0 && !r.Exact {
 		return fmt.Errorf("want %d placed by evicting one of %v, and exact; exact is %t:\n%s", x.Best.Placed, x.Best.Victims, r.Exact, r.Explain())
 	}
 	return nil

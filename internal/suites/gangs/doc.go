@@ -1,0 +1,4 @@
+// Package gangs holds the plans for gangs to those that an integer program proved best, on GPU
+// clusters with running gangs, and tests the constraints of training jobs. It consists of tests
+// alone.
+package gangs
