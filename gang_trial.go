@@ -133,8 +133,8 @@ func (q *gangQuery) trialOf(nodes []*Node, runs gangRuns, gone []*Victim) trial 
 	return &splitTrial{query: q, rooms: rooms, runs: timed}
 }
 
-// splitTrial tests every victim by sums, and by dry runs only those that reach other nodes. The
-// dry runs never get the others back, so they may see too much free; the sums do not.
+// splitTrial tests every victim by sums, and by dry runs only the related pods. The dry
+// runs never get the others back, so they may see too much free; the sums do not.
 type splitTrial struct {
 	query   *gangQuery
 	rooms   *gangRooms
@@ -148,11 +148,16 @@ func (t *splitTrial) remove(v *Victim) error { return t.move(v, -1, t.runs.remov
 
 func (t *splitTrial) move(v *Victim, sign int64, inRuns func(*Victim) error) error {
 	t.rooms.change(v, sign)
-	if !t.query.reaches(v) {
-		return nil
+	for i, p := range v.Pods {
+		if !t.query.related()[p] {
+			continue
+		}
+		t.changed = true
+		if err := inRuns(NewPodVictim(p, v.Nodes[i])); err != nil {
+			return err
+		}
 	}
-	t.changed = true
-	return inRuns(v)
+	return nil
 }
 
 func (t *splitTrial) fits() (status Status, err error) {

@@ -477,7 +477,10 @@ func (s *tenantSearch) shrink(g *elasticGroup) bool {
 	if sub.found {
 		s.adopt(sub.best)
 	}
-	return sub.found || sub.cut && s.shrinkByReprieve(g)
+	if !sub.found && sub.cut {
+		return s.shrinkByReprieve(g)
+	}
+	return sub.found
 }
 
 // shrinkByReprieve is shrink for a group with too many sets of pods: it takes them all, and puts
