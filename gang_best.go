@@ -14,7 +14,7 @@ import "slices"
 //   - the members are alike to these filters, or the others fit beside the best plan for the
 //     commonest kind;
 //   - no group that could be a victim has pods on several nodes, and no resource
-//     requested is beyond the engine's dimensions;
+//     requested is beyond the seven that most pods request;
 //   - no budget couples nodes: each one over a potential victim is either spent or
 //     large enough for all pods that it covers, and no spent one needs violating.
 //

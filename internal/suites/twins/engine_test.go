@@ -135,7 +135,7 @@ func compareTwins(t failer, e *preemption.Evaluator, c *preemption.Cluster, p *p
 	t.Helper()
 	twin := *e
 	twin.Filters = world.ByPods(e.Filters) // the engine does not know NodeResources in there
-	if twin.Compare == nil {
+	if twin.Compare == nil && len(c.Queues()) == 0 { // with tenants a custom order is another one
 		twin.Compare = preemption.CompareImportance // so that victims do not come from its rows
 	}
 	fast, errFast := e.Preempt(context.Background(), c, p)

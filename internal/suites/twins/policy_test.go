@@ -84,3 +84,18 @@ func FuzzPolicies(f *testing.F) {
 		holdSmallPolicies(t, w, func(bool, string) {})
 	})
 }
+
+// TestTenantsAreTheirTwins does both in clusters with queues and elastic groups, as the fuzzers do.
+func TestTenantsAreTheirTwins(t *testing.T) {
+	t.Parallel()
+	tally := tally{}
+	for seed := *first; tally.decisions < *decisions/8; seed++ {
+		w := world.New(world.Seeded(seed, 11))
+		w.Tenants, w.Costs = true, seed%2 == 0
+		holdSmallPolicies(seeded{t, seed}, w, tally.count)
+		w = world.New(world.Seeded(seed, 12))
+		w.Tenants = true
+		holdAgainstTwin(seeded{t, seed}, w, tally.count)
+	}
+	t.Logf("%d decisions: %v", tally.decisions, tally.outcomes)
+}
