@@ -8,6 +8,9 @@
 //	go run ./examples/tenants
 //	go run ./examples/tenants -nodes 200
 //
+// With -fair, two teams of weights 1 and 3 compete with pods of one GPU, and end at their fair
+// shares. That simulates every scheduling cycle, so it takes 100 nodes unless -nodes is given.
+//
 // The pods are those of the trace (testdata/openb has the data and its licence); the teams are made
 // up. GPUs are counted in thousandths and pooled per node.
 package main
@@ -32,13 +35,14 @@ func main() {
 	os.Exit(code)
 }
 
-const traceNodes = 1523
+const traceNodes, fairNodes = 1523, 100
 
 // run returns the exit code: 0, 1 if something failed, 2 for wrong arguments.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("tenants", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	nodes := flags.Int("nodes", traceNodes, "how many of the trace's `nodes` to use, evenly taken from the list")
+	fair := flags.Bool("fair", false, "divide the GPUs between two teams of weights 1 and 3, on 100 nodes by default")
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -56,7 +60,14 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "tenants:", err, "(-h lists the flags)")
 		return 2
 	}
-	if err := play(ctx, *nodes, stdout); err != nil {
+	scene := play
+	if *fair {
+		scene = playFair
+		if flags.NFlag() == 1 { // there is no -nodes
+			*nodes = fairNodes
+		}
+	}
+	if err := scene(ctx, *nodes, stdout); err != nil {
 		fmt.Fprintln(stderr, "tenants:", err)
 		return 1
 	}

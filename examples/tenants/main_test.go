@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption/internal/testkit/exampletest"
 	"example.com/preemption/internal/trace"
+	"example.com/preemption/simulate"
 )
 
 func runExample(args []string, stdout, stderr io.Writer) int {
@@ -30,6 +31,28 @@ func TestReturningTeamsGetTheirGuarantees(t *testing.T) {
 	for _, team := range teams {
 		if used := w.cluster.QueueUse(team)[trace.GPU]; used < w.guarantee*8/10 || used > w.guarantee*12/10 {
 			t.Errorf("%s uses %d of a guarantee of %d, want about all of it", team, used, w.guarantee)
+		}
+	}
+}
+
+func TestTeamsEndWithinOnePodOfTheirShares(t *testing.T) {
+	exampletest.Golden(t, "fair.txt", exampletest.Output(t, runExample, "-fair", "-nodes", "30"))
+	for _, nodes := range []int{1, 10, 30, 50} {
+		_, report, err := shareFairly(t.Context(), nodes)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if report.End != simulate.Settled || len(report.EvictedOften()) > 0 {
+			t.Errorf("%d nodes: %s; want it to settle with no pod evicted twice", nodes, report.Ending())
+		}
+		var capacity int64
+		for _, n := range report.Cluster().Nodes() {
+			capacity += n.Allocatable[trace.GPU]
+		}
+		for team, share := range map[string]int64{"research": capacity / 4, "ads": capacity * 3 / 4} {
+			if used := report.Cluster().QueueUse(team)[trace.GPU]; max(used-share, share-used) >= job.GPU {
+				t.Errorf("%d nodes: %s uses %d of a share of %d", nodes, team, used, share)
+			}
 		}
 	}
 }
