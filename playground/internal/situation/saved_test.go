@@ -8,9 +8,15 @@ import (
 	"testing"
 )
 
-// Each line holds a link that 0e043fd made, with the situation and the decision that it showed.
 func TestSavedLinks(t *testing.T) {
-	data, err := os.ReadFile("testdata/links-0e043fd.jsonl")
+	for _, release := range []string{"0e043fd", "703e857"} {
+		t.Run(release, func(t *testing.T) { checkSavedLinks(t, "testdata/links-"+release+".jsonl") })
+	}
+}
+
+// Each line holds a link that a release made, with the situation and the decision that it showed.
+func checkSavedLinks(t *testing.T, file string) {
+	data, err := os.ReadFile(file)
 	if err != nil || len(data) == 0 {
 		t.Fatalf("no saved links: %v", err)
 	}
