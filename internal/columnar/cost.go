@@ -3,6 +3,7 @@ package columnar
 import (
 	"math"
 
+	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
 )
 
@@ -73,4 +74,74 @@ func (x *search) leastCost(r *row, from int) int64 {
 		}
 	}
 	return least
+}
+
+// tooCostly reports whether a node surely loses to the best so far, by the cost or before it. If no
+// earlier criterion lets the node win, no victim of a winning set costs more than the best set as
+// a whole. On most nodes the residents that are so cheap do not make up the shortages.
+func (x *search) tooCostly(node int) bool {
+	r := &x.rows[node]
+	if x.bestNode == none || x.odd > 0 && r.odd > 0 {
+		return false
+	}
+	priority := x.Priority // victims are below it
+	for _, criterion := range x.Policy.Order {
+		switch {
+		case criterion == best.Cost:
+			return !x.shortages(node) || !x.cheapSuffice(r, priority)
+		case criterion == best.Violations && x.bestScore.Violations == 0:
+		case criterion == best.Top && !x.Reordered && x.bestScore.Top < int64(x.Priority):
+			top := int32(max(x.bestScore.Top, math.MinInt32))
+			if !x.possibleBelow(node, top+1) {
+				return true
+			}
+			if x.possibleBelow(node, top) {
+				return false
+			}
+			priority = top + 1
+		default:
+			return false
+		}
+	}
+	return false
+}
+
+// possibleBelow reports whether evicting residents below a priority may be enough on a node. It
+// reads the levels alone, which saves loading the row.
+func (x *search) possibleBelow(node int, priority int32) bool {
+	k := 0
+	for k <= x.top && x.levels[k].low < priority {
+		k++
+	}
+	if k == 0 {
+		return false
+	}
+	for _, d := range x.Demands {
+		if sum(x.levels[k-1].clean.at(node, d.Dim), x.spentSum.at(node, d.Dim)) < d.Amount {
+			return false
+		}
+	}
+	return true
+}
+
+// cheapSuffice reports whether the residents below a priority that each cost no more than the best
+// set make up all shortages.
+func (x *search) cheapSuffice(r *row, priority int32) bool {
+	from := 0
+	if priority < x.Priority || !x.allMayGo {
+		from = r.below(priority)
+	}
+	for _, s := range x.short {
+		missing := s.missing
+		for i := from; i < len(r.residents) && missing > 0; i++ {
+			amount := x.request(r, i, s.dim)
+			if amount > 0 && x.costOf(r.residents[i].ref).Compare(x.bestScore.Cost) <= 0 {
+				missing -= amount
+			}
+		}
+		if missing > 0 {
+			return false
+		}
+	}
+	return true
 }

@@ -34,6 +34,8 @@ type policyScratch struct {
 	within  score.Score
 	problem best.Problem
 	solver  best.Solver
+
+	compared [2]score.Score
 }
 
 // Which residents are evicted is in x.evicted after each of the following, by index,
@@ -65,9 +67,10 @@ func (x *search) compare(a, b *score.Score) int {
 	if x.Policy.Order == nil {
 		return a.Compare(b)
 	}
-	// Copies: what another order is shown escapes, and most searches have none.
-	p, q := *a, *b
-	return best.Compare(x.Policy.Order, &p, &q)
+	// What an order is shown escapes, so it is shown copies in memory that is there already.
+	pair := &x.policies.compared
+	pair[0], pair[1] = *a, *b
+	return best.Compare(x.Policy.Order, &pair[0], &pair[1])
 }
 
 // recount counts the violations of those evicted alone, most important first.
@@ -323,7 +326,10 @@ func (x *search) coverUnits(r *row) {
 // of their cost: with another order of the criteria, or of the victims.
 func (x *search) searchEvery() {
 	for node := range x.rows {
-		if x.Refused.Has(node) || !x.possible(node) || !x.besideHeld(&x.levels[x.top].clean, node, 1) {
+		if x.Refused.Has(node) || x.byCost && x.tooCostly(node) {
+			continue
+		}
+		if !x.possible(node) || !x.besideHeld(&x.levels[x.top].clean, node, 1) {
 			continue
 		}
 		bound, ok := x.plainBound(node)
