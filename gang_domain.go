@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-
-	"example.com/preemption/internal/columnar"
 )
 
 // A domain is the nodes that all members have to go to: those with one value of the label
@@ -50,18 +48,6 @@ func upTo(n int) []int {
 func (d *domain) has(node int) bool {
 	_, found := slices.BinarySearch(d.indices, node)
 	return found
-}
-
-// outside returns the others of so many nodes.
-func (d *domain) outside(nodes int) columnar.NodeSet {
-	if len(d.indices) == nodes {
-		return nil
-	}
-	set := columnar.AllNodes(nodes)
-	for _, i := range d.indices {
-		set.Set(i, false)
-	}
-	return set
 }
 
 // asIsInBestDomain is inBestDomain for a plan without evictions.

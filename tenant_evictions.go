@@ -3,6 +3,7 @@ package preemption
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"example.com/preemption/internal/quota"
@@ -319,15 +320,16 @@ func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
 		return list
 	}
 
-	g, running := &elasticGroup{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: whole.Priority}
+	g, running := &elasticGroup{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: math.MinInt32}
 	var ids []int32
 	for i, p := range whole.Pods {
+		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
 		if p.Termination == NotTerminating {
+			running.Priority = max(running.Priority, v.Priority)
 			running.Pods = append(running.Pods, p)
 			running.Nodes = append(running.Nodes, whole.Nodes[i])
 			ids = append(ids, u.members[i])
 		}
-		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
 		if !t.permits(v) {
 			continue
 		}

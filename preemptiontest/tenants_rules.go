@@ -153,8 +153,9 @@ func (t *tenants) victims(gone podSet) (list []unit, ok bool) {
 		case u.minimum == 0 || len(stopped) > 0 && kept > 0 && kept < u.minimum:
 			return nil, false
 		case len(stopped) > 0 && kept == 0:
-			end := &preemption.Victim{Kind: u.Kind, Group: u.Group, Priority: u.Priority, Pods: stopped}
+			end := &preemption.Victim{Kind: u.Kind, Group: u.Group, Priority: math.MinInt32, Pods: stopped}
 			for _, p := range stopped {
+				end.Priority = max(end.Priority, t.alone(p).Priority)
 				end.Nodes = append(end.Nodes, t.cluster.Node(p.NodeName))
 			}
 			list = append(list, unit{end, u.minimum})

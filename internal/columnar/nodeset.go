@@ -3,15 +3,6 @@ package columnar
 // A NodeSet has a bit for each node, by blocks. Nodes beyond its end are not in it.
 type NodeSet []uint64
 
-// AllNodes returns the set of so many nodes.
-func AllNodes(nodes int) NodeSet {
-	s := make(NodeSet, blocksOf(nodes))
-	for b := range s {
-		s[b] = ^uint64(0) >> max((b+1)*blockSize-nodes, 0)
-	}
-	return s
-}
-
 // Has reports whether a node is in the set.
 func (s NodeSet) Has(node int) bool { return s.block(node/blockSize)>>(node%blockSize)&1 != 0 }
 
