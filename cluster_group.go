@@ -131,12 +131,15 @@ func validateComposite(g *CompositePodGroup) error {
 	if g.MinCount != 0 {
 		return fmt.Errorf("preemption: composite pod group %s/%s: its minimum count is %d: set it on the pod groups below instead", g.Namespace, g.Name, g.MinCount)
 	}
-	return validateGroup("composite pod group", g.Name)
+	return validateGroup("composite pod group", (*PodGroup)(g))
 }
 
-func validateGroup(kind, name string) error {
-	if name == "" {
+func validateGroup(kind string, g *PodGroup) error {
+	if g.Name == "" {
 		return errors.New("preemption: " + kind + " without a name")
+	}
+	if g.DisruptionMode > DisruptAll {
+		return fmt.Errorf("preemption: %s %s/%s: unknown disruption mode %d: want DisruptSingle or DisruptAll", kind, g.Namespace, g.Name, g.DisruptionMode)
 	}
 	return nil
 }

@@ -243,7 +243,7 @@ func validatePodGroup(g *PodGroup) error {
 	if g.MinCount < 0 {
 		return fmt.Errorf("preemption: pod group %s/%s: its minimum count is %d: want zero for all pods, or more", g.Namespace, g.Name, g.MinCount)
 	}
-	return validateGroup("pod group", g.Name)
+	return validateGroup("pod group", g)
 }
 
 // minimumOf returns the MinCount of a unit that is an elastic group, zero for any other.

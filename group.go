@@ -8,8 +8,10 @@ import (
 // [Pod.Group].
 type PodGroup struct {
 	Namespace, Name string
-	Priority        int32
-	DisruptionMode  DisruptionMode
+	// Priority counts in release 1.37 alone. Otherwise, also with [ClusterState.CustomGroups], a
+	// group has the highest priority of its pods.
+	Priority       int32
+	DisruptionMode DisruptionMode
 	// Parent names the CompositePodGroup of the same namespace above this group.
 	Parent string
 	// MinCount makes a group with DisruptAll elastic: it gives up single pods as long as it keeps

@@ -195,3 +195,15 @@ func TestUnknownPoliciesAreErrors(t *testing.T) {
 		t.Errorf("PreemptGroup: %v; SelectVictimsOnNode: %v; want errors", errGang, errNode)
 	}
 }
+
+func TestUnknownDisruptionModeIsAnError(t *testing.T) {
+	c := fixture.NewCluster(t, replicas(1))
+	for _, err := range []error{
+		c.SetPodGroup(&preemption.PodGroup{Name: "g", DisruptionMode: 7}),
+		c.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "g", DisruptionMode: 7}),
+	} {
+		if err == nil || !strings.Contains(err.Error(), "unknown disruption mode 7") {
+			t.Errorf("got %v", err)
+		}
+	}
+}
