@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -128,7 +130,8 @@ func (p *plan) summary() string {
 	case p.result.Outcome == preemption.OutcomePreempt && p.Exact:
 		return "no placement of as many workers costs less"
 	case p.result.Outcome == preemption.OutcomePreempt:
-		return "what this placement costs, no victim of which can be spared"
+		top := slices.MaxFunc(p.result.Delete, func(a, b *preemption.Pod) int { return cmp.Compare(a.Priority, b.Priority) })
+		return fmt.Sprint("evicts up to priority ", top.Priority, ", which counts before the number of pods")
 	case p.result.Outcome == preemption.OutcomeFits:
 		return "nothing needs evicting"
 	}
