@@ -53,8 +53,14 @@ func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 		return q.bestOf(q.exactly, search, q.byMembers(true), given)
 	}
 
-	// The default planner comes early: it is quick, so there is a plan if the context ends.
-	attempts := []gangAttempt{q.exactlyAmongTenants, func(*gangPlan) (*gangPlan, error) { return GivenPlacement{}.plan(q, true) }, search, q.byMembers(true)}
+	// The default planner comes first: it is quick, so there is a plan if the context ends. But
+	// after a veto of its plan no other would be exact.
+	quick := func(*gangPlan) (*gangPlan, error) { return GivenPlacement{}.plan(q, true) }
+	attempts := []gangAttempt{quick, q.exactlyAmongTenants}
+	if q.Accept != nil {
+		slices.Reverse(attempts)
+	}
+	attempts = append(attempts, search, q.byMembers(true))
 	if b.Placer != nil {
 		attempts = append(attempts, given, func(*gangPlan) (*gangPlan, error) {
 			return q.inBestDomain(q.domains, func() (*gangPlan, error) { return q.reclaimAt(b.Placer, true) })

@@ -49,7 +49,10 @@ func (q *gangQuery) problem(evict bool) (*gangProblem, error) {
 }
 
 func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
-	workers := slices.MaxFunc(listByFirst(q.sorted.alike), func(a, b []int) int { return len(a) - len(b) })
+	workers := slices.MaxFunc(listByFirst(q.sorted.alike), func(a, b []int) int {
+		constrained := func(kind []int) bool { return q.gang.Members[kind[0]].Constraints != nil } // only the workers' constraints are counted
+		return cmp.Or(len(a)-len(b), compareBools(constrained(a), constrained(b)))
+	})
 	if !q.sorted.resources || len(q.gang.Members)-len(workers) > mostOthers {
 		return nil, nil
 	}

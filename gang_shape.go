@@ -10,7 +10,7 @@ import (
 
 // A gangShape is what the workers' constraints mean for counting. Three shapes can be counted:
 //
-//   - workers that attract each other go to one domain;
+//   - workers that are attracted by each other, or by a launcher, go to one domain with it;
 //   - workers that repel each other go one to a node, or one to a zone;
 //   - a spread that counts the workers bounds how many go to each zone.
 //
@@ -40,7 +40,7 @@ func (q *gangQuery) shapeOf(worker *Pod) (gangShape, error) {
 		}
 		switch p := prepared.(type) {
 		case *preparedAffinity:
-			s.readAffinity(p, topologyOf(q.cluster))
+			s.readAffinity(p, topologyOf(q.cluster), q.gang.Members)
 		case *preparedSpread:
 			s.readSpread(p, q.cluster.nodes)
 		}
@@ -48,9 +48,10 @@ func (q *gangQuery) shapeOf(worker *Pod) (gangShape, error) {
 	return s, nil
 }
 
-func (s *gangShape) readAffinity(p *preparedAffinity, t topology) {
+func (s *gangShape) readAffinity(p *preparedAffinity, t topology, members []*Pod) {
 	s.affinity = p
-	if p.anywhere == 0 && p.matchesSelf {
+	attracts := func(m *Pod) bool { return matchesAll(p.affinity, m) }
+	if p.anywhere == 0 && slices.ContainsFunc(members, attracts) {
 		for _, a := range p.attractors {
 			s.together = append(s.together, a.domains)
 		}

@@ -69,6 +69,16 @@ func TestShapesShareAVictim(t *testing.T) {
 			t.Errorf("%s: want the group evicted:\n%s", name, r.Explain())
 		}
 	}
+
+	// Workers that follow a launcher, which fits anywhere, choose its rack.
+	g := workers(5, 2)
+	for _, m := range g.Members[1:] {
+		m.Constraints = &preemption.Constraints{PodAffinity: towardsJob("rack")}
+	}
+	g.Members[0].Labels, g.Members[0].Requests = jobSelector().MatchLabels, nil
+	if r := legalPlan(t, t.Context(), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
+		t.Errorf("with a launcher: want the group evicted:\n%s", r.Explain())
+	}
 }
 
 // With the built-in filters the placer and the reprieve skip nodes and victims. They give the answer
