@@ -298,3 +298,18 @@ func BenchmarkParallel(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkCold times the first decision on a cluster that was just built, of 5,000 nodes.
+func BenchmarkCold(b *testing.B) {
+	s, p := gpuState(5000, 0, false), gpuPreemptors(0)[0]
+	var deciding time.Duration
+	for b.Loop() {
+		c := gpuCluster(b, s)
+		start := time.Now()
+		if _, err := new(Evaluator).Preempt(context.Background(), c, p); err != nil {
+			b.Fatal(err)
+		}
+		deciding += time.Since(start)
+	}
+	b.ReportMetric(float64(deciding.Nanoseconds())/float64(b.N), "ns/op")
+}
