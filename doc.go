@@ -32,7 +32,7 @@
 //
 // # Guarantees
 //
-// Nothing here reads a clock, draws a random number, logs, keeps global state
+// Nothing here reads a clock, depends on chance, logs, keeps global state
 // or leaves a goroutine behind, and no result depends on map order or on the
 // number of workers. Inputs are never modified. An infeasible node is a status;
 // a failure is an error that names the node, the pod and the step. Bad data never

@@ -8,7 +8,7 @@ import (
 // kube-scheduler's filter plugins do: Prepare once a decision, Begin once a
 // node, then Add, Remove and Fits on that node as often as it takes.
 //
-// The package preemptiontest checks a filter against the laws below.
+// The package preemptiontest checks a filter against the contracts of [Prepared] and [DryRun].
 type Filter interface {
 	// Name identifies the filter in statuses.
 	Name() string

@@ -25,7 +25,8 @@ import (
 //
 // The cluster is always what [Objects.State] makes of the objects as they are by
 // then, in the order in which they came, but for what [preemption.Cluster.Commit],
-// Nominate and [Tracker.Assume] have said of them since. An object that is told of again unchanged,
+// Nominate and [Tracker.Assume] have said of them since, and for faulty bound pods, which it keeps.
+// An object that is told of again unchanged,
 // as informers do when they resync, changes nothing.
 //
 // A pending pod that cannot be converted or added is left out. A bound one stays: it holds its
