@@ -3,9 +3,8 @@ package audit
 import (
 	"cmp"
 	"errors"
-	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -29,20 +28,30 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 			known[x] = true
 		}
 	}
+	refusedBefore, errBefore := refusedWorkloads(c, nil, release, wanted)
 	if err := m.ApplyTo(c); err != nil {
 		return nil, err
+	}
+	existing, errAfter := refusedWorkloads(c, m, release, wanted)
+	for _, w := range m.Workloads { // rollOut judges these
+		delete(existing, workload.Key{Namespace: w.Namespace, Owner: preemption.Owner{Kind: w.Kind, Name: w.Name}})
 	}
 	refused, err := rollOut(c, m, release)
 	if err != nil {
 		return nil, err
 	}
 	a, after := Run(c, now, wanted), subjectsOf(c)
-	all := len(a.Findings)
+	all := len(a.Findings) + len(existing)
+	maps.DeleteFunc(existing, func(key workload.Key, _ string) bool { return refusedBefore[key] != "" })
 	a.Findings = slices.DeleteFunc(a.Findings, func(f explanation.Finding) bool {
 		return !slices.ContainsFunc(after(f), func(x subject) bool { return !known[x] })
 	})
+	addRefused(a, existing, cmp.Or(errBefore, errAfter))
 	a.OnlyNew, a.Known = true, all-len(a.Findings)
 	a.Findings, a.Warnings = append(a.Findings, refused...), append(a.Warnings, m.Warnings()...)
+	if len(c.ResourceQuotas) > 0 {
+		a.Warnings = append(a.Warnings, "ResourceQuotas were not checked: simulate tells whether they admit new pods")
+	}
 	return a, nil
 }
 
@@ -136,12 +145,7 @@ func refusals(s *situation.Situation, plan *workload.Plan) (found []explanation.
 		if refusal = cmp.Or(refusal, plan.Refusal(p)); refusal == "" {
 			continue
 		}
-		key := plan.KeyOf(p)
-		found = append(found, explanation.Finding{
-			ID: "pods-refused", Severity: explanation.SeverityWarning, Problem: fmt.Sprintf("%s: %s", key, refusal),
-			Why: "the API server does not create its pods", Fix: "change the pod template, or the settings of the namespace",
-			Objects: []string{strings.ToLower(key.Kind) + "/" + key.Namespace + "/" + key.Name},
-		})
+		found = append(found, refusedFinding(plan.KeyOf(p), refusal))
 	}
 	return found, nil
 }

@@ -104,9 +104,9 @@ func runAudit(ctx context.Context, o *source) error {
 }
 
 func (o *source) audit(c *dump.Contents, manifest *dump.Manifest, version string) (*explanation.Audit, error) {
-	if manifest == nil {
-		return audit.Run(c, situation.Now(c), o.wanted), nil
-	}
 	release, _ := o.rules(cmp.Or(version, situation.KubeletVersion(c))) // the note is about scheduling
+	if manifest == nil {
+		return audit.Cluster(c, release, o.wanted), nil
+	}
 	return audit.Change(c, manifest, release, o.wanted)
 }

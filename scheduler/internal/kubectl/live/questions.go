@@ -31,7 +31,9 @@ func (r *Reader) Audit(ctx context.Context, m *dump.Manifest) {
 	if m != nil && (len(m.Workloads) > 0 || m.Has("HorizontalPodAutoscaler", "")) {
 		r.Scheduling(ctx, Question{Manifest: m})
 	} else {
-		r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses")
+		r.listIf(ctx, true, "poddisruptionbudgets", "priorityclasses", "namespaces", "resourcequotas",
+			"deployments", "replicasets", "statefulsets", "daemonsets", "jobs")
+		r.list(ctx, query{resource: "events", fields: "reason=" + dump.FailedCreate})
 	}
 	r.listIf(ctx, true, "pods") // a PDB selects finished pods too
 }
