@@ -186,7 +186,11 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 	case preemption.OutcomeWaiting:
 		s.waits(t, "pods are terminating", r.Waiting...)
 	case preemption.OutcomeIneligible:
-		s.waits(t, r.Reason)
+		reason := r.Reason
+		if direct := s.world.Hooks.Direct; direct != nil && direct(l.pod) {
+			reason = "it bypasses the scheduler, and its node does not take it"
+		}
+		s.waits(t, reason)
 	default:
 		reason := "no node takes it, and preemption does not help"
 		if l.pod.Queue != "" {

@@ -99,6 +99,9 @@ func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*R
 		e.Node = x.Node.Name
 	}
 	e.PDBViolations, e.DecidedBy, e.PotentialNodes, e.Message = x.Violations, x.DecidedBy, x.Potential, message
+	if node := situation.PinnedTo(pod); node != "" && x.Outcome != preemption.OutcomeFits {
+		e.Reason, e.Message = rejectedByKubelet(x, node), "" // no scheduler sees it
+	}
 	e.Victims = victims(s, x)
 	e.FitNodes = []string{}
 	for _, n := range x.FitNodes {
@@ -179,7 +182,7 @@ func statuses(x *preemption.Examination) map[string]string {
 
 func summary(p *preemption.Pod) explanation.Pod {
 	policy := "PreemptLowerPriority"
-	if p.PreemptionPolicy == preemption.PreemptNever {
+	if p.PreemptionPolicy == preemption.PreemptNever && situation.PinnedTo(p) == "" {
 		policy = "Never"
 	}
 	return explanation.Pod{

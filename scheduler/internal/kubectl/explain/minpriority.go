@@ -38,6 +38,9 @@ func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Po
 	m := &explanation.MinPriority{}
 	if pod.PreemptionPolicy == preemption.PreemptNever {
 		m.Reason = "its preemptionPolicy is Never: however high its priority, it evicts nothing (--what-if preemptionPolicy=PreemptLowerPriority)"
+		if situation.PinnedTo(pod) != "" {
+			m.Reason = "spec.nodeName bypasses the scheduler, which evicts nothing for it at any priority"
+		}
 	}
 	return m, nil
 }
