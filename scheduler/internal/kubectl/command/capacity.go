@@ -164,6 +164,11 @@ func (o *capacityOptions) requesting(s *situation.Situation) (*preemption.Pod, e
 		ObjectMeta: metav1.ObjectMeta{Namespace: o.defaultNamespace(), Name: "pod", UID: "capacity"},
 		Spec:       v1.PodSpec{Priority: &zero, Containers: []v1.Container{{Name: "main", SecurityContext: restricted}}},
 	}
+	for _, ns := range s.Contents.Plugins.Namespaces {
+		if level := ns.Labels["pod-security.kubernetes.io/enforce"]; ns.Name == p.Namespace && level != "" && level != "privileged" {
+			s.Note("Pod Security was not checked: namespace %s enforces %s, and --pod-file checks a pod against that", ns.Name, level)
+		}
+	}
 	pod, err := s.Add(p)
 	if err != nil {
 		return nil, err

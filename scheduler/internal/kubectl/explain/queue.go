@@ -51,6 +51,8 @@ type Listed struct {
 	Short map[workload.Key]bool
 	// Known counts the pods of the input that the question is about, pending or not.
 	Known int
+	// Unready counts the pods that have a node and that a warning names as not ready.
+	Unready int
 }
 
 // Explain reports on each pod, in the order of their first cycles.
@@ -107,10 +109,10 @@ func (q Queue) Explain(ctx context.Context, s *situation.Situation) (*Listed, er
 			reports, list.Items = append(reports, r), append(list.Items, r.Explanation)
 		}
 	}
-	q.noteUnready(s, played)
+	unready := q.noteUnready(s, played)
 	list.OtherVictims, list.Warnings = end.otherVictims(items), s.Notes
 	list.LeftOut = leftOut(s, slices.DeleteFunc(m.LeftOut, func(p *preemption.Pod) bool { return !asked(p) }))
-	answer, concerned := &Listed{List: list, Reports: reports, Short: q.short(s, played, list.Consequences)}, q.concerned(s)
+	answer, concerned := &Listed{List: list, Reports: reports, Unready: unready, Short: q.short(s, played, list.Consequences)}, q.concerned(s)
 	for _, p := range s.State.Pods {
 		if concerned(p) {
 			answer.Known++

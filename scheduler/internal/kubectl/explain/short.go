@@ -45,12 +45,18 @@ func (q Queue) concerned(s *situation.Situation) func(*preemption.Pod) bool {
 	return q.subjects(s)
 }
 
-// noteUnready keeps a workload whose pods all have nodes from passing for a healthy one.
-func (q Queue) noteUnready(s *situation.Situation, r *simulate.Report) {
-	if q.Wanted != nil && !q.OneWorkload {
-		return
-	}
+// noteUnready keeps pods that have nodes from passing for healthy ones, and counts them.
+func (q Queue) noteUnready(s *situation.Situation, r *simulate.Report) int {
 	concerned := q.concerned(s)
+	if q.Wanted != nil && !q.OneWorkload {
+		return noteUnready(s, r, func(p *preemption.Pod) bool { return notStarted(p) && concerned(p) })
+	}
+	return noteUnready(s, r, concerned)
+}
+
+func notStarted(p *preemption.Pod) bool { return kube.PodOf(p).Status.Phase == "Pending" }
+
+func noteUnready(s *situation.Situation, r *simulate.Report, concerned func(*preemption.Pod) bool) int {
 	var unready []string
 	for _, p := range s.State.Pods {
 		object := kube.PodOf(p)
@@ -64,4 +70,5 @@ func (q Queue) noteUnready(s *situation.Situation, r *simulate.Report) {
 	if len(unready) > 0 {
 		s.Note("pods that have a node but are not ready, for a reason that kubectl describe tells: %s", someOf(unready))
 	}
+	return len(unready)
 }

@@ -1,6 +1,10 @@
 package predict
 
 import (
+	"maps"
+	"slices"
+	"strings"
+
 	"example.com/preemption/simulate"
 )
 
@@ -19,6 +23,7 @@ func (m *Model) noteUncertain(r *simulate.Report) {
 	if m.plan.Replicas() > 0 && !s.Contents.Live && len(s.Contents.ResourceQuotas) == 0 {
 		s.Note("no ResourceQuotas in the input: new pods are admitted as if there were none")
 	}
+	m.noteObjectCounts()
 	if n := len(m.LeftOut); n > 0 {
 		s.Note("pods that are not tried, and may evict others once they are: %d (such as %s: %s)", n, m.LeftOut[0], s.NotTried(m.LeftOut[0]))
 	}
@@ -50,5 +55,28 @@ func (m *Model) notePod(p *simulate.PodReport) {
 		s.Note("Jobs are missing from the input: they are assumed to have the default backoffLimit and no podFailurePolicy")
 	default:
 		s.Note("the controller of kind %s is not modelled: it is assumed to replace an evicted pod at once", key.Kind)
+	}
+}
+
+// noteObjectCounts names the quotas that may refuse a new workload itself, rather than its pods.
+func (m *Model) noteObjectCounts() {
+	s := m.situation
+	for _, a := range m.plan.Applied {
+		key := m.plan.KeyOf(a.Sample)
+		if m.plan.Has(key) {
+			continue
+		}
+		for _, q := range s.Contents.ResourceQuotas {
+			if q.Namespace != key.Namespace {
+				continue
+			}
+			for _, name := range slices.Sorted(maps.Keys(q.Spec.Hard)) {
+				resource, _, _ := strings.Cut(strings.TrimPrefix(string(name), "count/"), ".")
+				if resource == strings.ToLower(key.Kind)+"s" && key.Kind != "Pod" || resource == "replicasets" && key.Kind == "Deployment" {
+					limit := q.Spec.Hard[name]
+					s.Note("ResourceQuota %s/%s limits %s to %s: whether it admits %s was not checked", q.Namespace, q.Name, name, &limit, key)
+				}
+			}
+		}
 	}
 }

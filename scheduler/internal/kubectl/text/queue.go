@@ -111,6 +111,8 @@ func Sum(list *explain.Listed) string {
 	switch {
 	case len(sentences) > 0:
 		return strings.Join(sentences, " ")
+	case list.Unready > 0:
+		return "No pod waits for a node; " + plural(list.Unready, "pod") + " on a node but not ready."
 	case list.Known == 0:
 		return "No pending pods: the input has no pod that the question is about."
 	}

@@ -223,6 +223,9 @@ func (p *Plan) apply(t *template) error {
 	rolls := !slices.Contains([]string{"Job", "ReplicaSet", "ReplicationController"}, key.Kind)
 	w := controller(t, pods, func(pod *preemption.Pod) bool { return rolls && (len(t.changes) > 0 || outdated(pod)) })
 	w.Update.Rescaled, p.claimed[key] = replicas != w.Replicas, true
+	if key.Kind == "DaemonSet" && len(w.Slots) == 0 {
+		p.situation.Note("%s matches no node and gets no pods: check its node selector, affinity and tolerations", key)
+	}
 	if len(pods) > 0 {
 		p.noteChange(t, w, replicas)
 	}

@@ -1,0 +1,41 @@
+package command
+
+import "testing"
+
+func TestAuditOfRefusedWorkloads(t *testing.T) {
+	web := workloadDoc("Deployment", "web", "", templateOf("web", 1, ""))
+	running := emptyNodes + podDoc("web-a", "Deployment", "a1", 100, 1, "") + web
+	other := emptyNodes + podDoc("db-0", "StatefulSet", "a1", 100, 1, "")
+	restricted, quota := namespaceDoc("restricted"), doc("v1 ResourceQuota", "q", "spec: {hard: {pods: 0}}")
+	runCases(t, []commandCase{
+		{"Pod Security", running + restricted, "", "audit", 1, "pods-refused.*Deployment default/web: it violates"},
+		{"another namespace", running + restricted, "", "audit -n other", 0, "^There are no pods"},
+		{"FailedCreate", other + withStatus(web, failedCreate("denied")), "", "audit", 1, "pods-refused.*FailedCreate.*denied"},
+		{"a stricter namespace", running, restricted, "audit", 1, "pods-refused.*1 new finding"},
+		{"as strict as before", running + restricted, restricted, "audit", 0, "^The manifest adds no finding"},
+		{"a quota", other + quota, workloadDoc("Deployment", "web", "replicas: 2,", templateOf("web", 1, "")), "audit", 0, "ResourceQuotas were not checked"},
+		{"a new quota", running, quota, "audit", 0, "ResourceQuotas were not checked"},
+	})
+}
+
+func TestUncheckedIsSaid(t *testing.T) {
+	web := workloadDoc("Deployment", "web", "", templateOf("web", 1, ""))
+	pulling := emptyNodes + withStatus(podDoc("web-a", "Deployment", "a1", 100, 1, ""), `phase: Pending, conditions: [{type: Ready, status: "False"}]`)
+	counted := emptyNodes + doc("v1 ResourceQuota", "q", "spec: {hard: {count/deployments.apps: 0}}")
+	nowhere := workloadDoc("DaemonSet", "ds", "", templateOf("ds", 1, "nodeSelector: {a: b}"))
+	runCases(t, []commandCase{
+		{"bound and pending", pulling, "", "explain --all-pending -A", 0, "^No pod waits for a node; 1 pod on a node but not ready.*default/web-a"},
+		{"a simulation of it", pulling, "", "simulate", 0, "not ready.*default/web-a"},
+		{"an object count", counted, web, "simulate", 0, "limits count/deployments.apps to 0"},
+		{"a DaemonSet without nodes", emptyNodes, nowhere, "simulate", 0, "DaemonSet default/ds matches no node"},
+		{"capacity", emptyNodes + namespaceDoc("restricted"), "", "capacity --priority 0 --requests cpu=1", 0, "Pod Security was not checked"},
+	})
+}
+
+func TestNodeNameIsNoPolicy(t *testing.T) {
+	pinned := workloadDoc("Deployment", "pin", "", templateOf("pin", 9, "nodeName: a1"))
+	runCases(t, []commandCase{
+		{"the time line", emptyNodes, pinned, "simulate", 1, "never runs: it bypasses the scheduler"},
+		{"no event", emptyNodes, pinned, "explain -o jsonpath=[{.message}]{.reason}", 1, `^\[\]spec.nodeName bypasses`},
+	})
+}
