@@ -224,7 +224,7 @@ func (s *scheduler) kill() {
 	_ = s.Wait() // it was killed
 }
 
-// metric returns the lines of a metric of the scheduler, once that serves them.
+// metric returns the series of a scheduler's counter that have counted something.
 func (c *cluster) metric(s *scheduler, name string) (string, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", c.kubeconfig)
 	c.fatal(err)
@@ -238,7 +238,7 @@ func (c *cluster) metric(s *scheduler, name string) (string, error) {
 	}
 	var lines []string
 	for line := range strings.Lines(string(text)) {
-		if strings.HasPrefix(line, name) {
+		if strings.HasPrefix(line, name) && !strings.HasSuffix(line, " 0\n") {
 			lines = append(lines, strings.TrimSpace(line))
 		}
 	}
