@@ -172,6 +172,7 @@ func FuzzAgainstAPIMachinery(f *testing.F) {
 	for _, seed := range []string{
 		yamlList("a") + "---\n" + yamlList("b"), jsonPod("a", "") + jsonPod("b", ""),
 		`{"items":[{"metadata":{"name":"a"}}],"kind":"PodList","apiVersion":"v1"}`,
+		`{"items":[{}],"kind":"Pod","apiVersion":"v1"}`,
 		"kind: PodList\napiVersion: v1\nitems:\n  - a: |+\n      - b\n\n# c\n  - &d {e: \"f\n  - g\"}\n  - *d\n",
 	} {
 		f.Add([]byte(seed))

@@ -144,6 +144,9 @@ func (b *backlog) pass(p piece, emit func(piece) error) error {
 }
 
 func (b *backlog) release(version, listKind string, emit func(piece) error) error {
+	if !isList(version, listKind) {
+		version, listKind = "", "" // only a list implies the kind of its items
+	}
 	for _, p := range b.pieces {
 		p.version, p.kind = version, strings.TrimSuffix(listKind, "List")
 		if err := emit(p); err != nil {
