@@ -32,7 +32,9 @@ func TestWokenWhenTheVictimsHaveVanished(t *testing.T) {
 		s.args, s.features.EnableAsyncPreemption = args, true
 		b := newPolicyBench(t, s)
 		b.fatal(b.client.Tracker().Delete(v1.SchemeGroupVersion.WithResource("pods"), "default", "p1"))
-		b.schedule(urgent("a"))
+		// Not schedule: its nomination would race with the executor's read of the fake nominator.
+		b.fatal(b.pods.Add(urgent("a")))
+		b.postFilter(urgent("a"))
 		b.fatal(b.pods.Delete(s.pods[0]))
 		b.wantActivated("a")
 	}
