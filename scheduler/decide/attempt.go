@@ -40,7 +40,7 @@ func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
 	if a.policy.Shadow {
 		return a.shadow()
 	}
-	if a.guard != nil && a.guard.budgets != nil {
+	if a.guard != nil {
 		if node := a.evictions.waitsOn(a.handle, a.pod, a.statuses); node != "" {
 			a.decision.Outcome = Ineligible
 			// Naming the node keeps the nomination even if the pod's status lacks it so far.

@@ -56,6 +56,13 @@ func (e *evictions) begin(pod *v1.Pod, r *round) {
 	e.latest[pod.UID] = r
 }
 
+// beginGroup records the round of a pod group.
+func (e *evictions) beginGroup(group types.UID, r *round) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.latest[group] = r
+}
+
 // roundFor returns the round of a candidate. Victims that kube-scheduler chose without a guard
 // first become known here.
 func (d *Decider) roundFor(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) *round {
@@ -82,12 +89,17 @@ func (d *Decider) roundFor(ctx context.Context, c upstream.Candidate, preemptor 
 	return r
 }
 
+// running reports whether the evictions of a preemptor's round are under way.
+func (e *evictions) running(preemptor types.UID, r *round) bool {
+	return r.running.Load() || e.executor.IsPodRunningPreemption(preemptor)
+}
+
 // prune forgets the finished rounds of preemptors that are no longer pending.
 func (e *evictions) prune(pending func(*v1.Pod) bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	maps.DeleteFunc(e.latest, func(uid types.UID, r *round) bool {
-		return !slices.ContainsFunc(r.pods, pending) && !e.executor.IsPodRunningPreemption(uid) && (r.reservation == nil || r.reservation.Settled())
+		return !slices.ContainsFunc(r.pods, pending) && !e.running(uid, r) && (r.reservation == nil || r.reservation.Settled())
 	})
 }
 
@@ -97,7 +109,7 @@ func (e *evictions) cleared(exists func(*v1.Pod) bool) (pods []*v1.Pod) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for uid, r := range e.latest {
-		if r.woken || r.candidate == nil || e.executor.IsPodRunningPreemption(uid) || slices.ContainsFunc(r.candidate.Victims().Pods, exists) {
+		if r.woken || r.candidate == nil || e.running(uid, r) || slices.ContainsFunc(r.candidate.Victims().Pods, exists) {
 			continue
 		}
 		r.woken = true
@@ -112,14 +124,38 @@ func (e *evictions) waitsOn(handle fwk.Handle, pod *v1.Pod, statuses fwk.NodeToS
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	r := e.latest[pod.UID]
-	if r == nil || r.reservation == nil || statuses.Get(r.node).Code() != fwk.Unschedulable {
-		return ""
+	if r != nil && (r.running.Load() || statuses.Get(r.node).Code() == fwk.Unschedulable && r.clears(handle, r.node)) {
+		return r.node
 	}
-	node, err := handle.SnapshotSharedLister().NodeInfos().Get(r.node)
-	if err != nil ||
-		!slices.ContainsFunc(node.GetPods(), func(p fwk.PodInfo) bool { return r.reservation.Evicts(p.GetPod().UID) }) ||
-		!slices.ContainsFunc(handle.NominatedPodsForNode(r.node), func(p fwk.PodInfo) bool { return p.GetPod().UID == pod.UID }) {
-		return ""
+	return ""
+}
+
+// groupWaitsOn is waitsOn for a pod group. It returns the group's placement, or nil.
+func (e *evictions) groupWaitsOn(handle fwk.Handle, group types.UID) *fwk.PodGroupPostFilterResult {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	r := e.latest[group]
+	if r == nil || r.placement == nil {
+		return nil
 	}
-	return r.node
+	for _, to := range r.placement.NominatingInfos {
+		if r.running.Load() || r.clears(handle, to.NominatedNodeName) {
+			return r.placement
+		}
+	}
+	return nil
+}
+
+// clears reports whether the snapshot still has a victim on a node to which a preemptor is still
+// nominated.
+func (r *round) clears(handle fwk.Handle, name string) bool {
+	node, err := handle.SnapshotSharedLister().NodeInfos().Get(name)
+	if err != nil || r.reservation == nil {
+		return false
+	}
+	isVictim := func(p fwk.PodInfo) bool { return r.reservation.Evicts(p.GetPod().UID) }
+	isPreemptor := func(p fwk.PodInfo) bool {
+		return slices.ContainsFunc(r.pods, func(pod *v1.Pod) bool { return pod.UID == p.GetPod().UID })
+	}
+	return slices.ContainsFunc(node.GetPods(), isVictim) && slices.ContainsFunc(handle.NominatedPodsForNode(name), isPreemptor)
 }

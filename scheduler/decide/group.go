@@ -7,6 +7,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	fwk "k8s.io/kube-scheduler/framework"
@@ -22,6 +23,10 @@ import (
 func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
 	plain fwk.PodGroupPostFilterPlugin) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
 	began, pods := time.Now(), group.GetUnscheduledPods()
+	root, _ := groupSpec(group)
+	if placement := d.evictions.groupWaitsOn(d.handle, root.UID); placement != nil {
+		return placement, groupStatus(fwk.NewStatus(fwk.Success, "waiting for the victims to terminate"))
+	}
 	d.checkRoom(pods...)
 	held, status := d.backoffs.active(pods...)
 	var result *fwk.PodGroupPostFilterResult
@@ -32,9 +37,10 @@ func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState
 		result, status = plain.PodGroupPostFilter(ctx, state, group, schedule)
 	default:
 		result, status, held = d.preemptGroupGuarded(ctx, group, schedule)
+		status = groupStatus(status)
 	}
 	d.setHold(ctx, held, began, pods...)
-	if status.IsSuccess() && result != nil {
+	if status.IsSuccess() && result != nil && len(held.rules) == 0 {
 		for _, pod := range pods {
 			if to := result.NominatingInfos[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}]; to != nil {
 				d.madeRoom(pod, to.NominatedNodeName)
@@ -45,17 +51,23 @@ func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState
 }
 
 func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status, hold) {
-	namespace, priority := groupSpec(group)
-	g := d.newGuard(namespace, priority)
-	result, status := g.preemptGroup(ctx, group, priority, schedule)
+	root, priority := groupSpec(group)
+	g := d.newGuard(root.Namespace, priority)
+	r, status := g.planGroup(ctx, group, schedule)
+	if status.IsSuccess() {
+		if err := r.carryOut(ctx); err != nil {
+			status = fwk.AsStatus(err)
+		}
+	}
 	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
 	if status.IsSuccess() {
-		return result, groupStatus(status), hold{}
+		d.evictions.beginGroup(root.UID, r)
+		return r.placement, status, hold{}
 	}
 	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {
-		return nil, groupStatus(backingOff), held
+		return nil, backingOff, held
 	}
-	return result, groupStatus(status), g.held
+	return nil, status, g.held
 }
 
 // groupStatus adds the prefix that DefaultPreemption does.
@@ -66,21 +78,23 @@ func groupStatus(status *fwk.Status) *fwk.Status {
 	return status
 }
 
-func groupSpec(group fwk.PodGroupInfo) (namespace string, priority int32) {
+func groupSpec(group fwk.PodGroupInfo) (root *metav1.ObjectMeta, priority int32) {
 	if composite := group.GetCompositePodGroup(); composite != nil {
-		return composite.Namespace, util.CompositePodGroupPriority(composite)
+		return &composite.ObjectMeta, util.CompositePodGroupPriority(composite)
 	}
-	return group.GetPodGroup().Namespace, util.PodGroupPriority(group.GetPodGroup())
+	return &group.GetPodGroup().ObjectMeta, util.PodGroupPriority(group.GetPodGroup())
 }
 
-// preemptGroup tries kube-scheduler's own choice first. If the guard refuses that, it hides the
-// pods that rules protect, and then also those beyond the budgets.
-func (g *guard) preemptGroup(ctx context.Context, group fwk.PodGroupInfo, priority int32, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	result, status := g.tryGroup(ctx, group, schedule, nil)
+// planGroup returns an admitted round if the status is a success. It tries kube-scheduler's own
+// choice first. If the guard refuses that, it hides the pods that rules protect, and then also those
+// beyond the budgets.
+func (g *guard) planGroup(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*round, *fwk.Status) {
+	plan, status := g.tryGroup(ctx, group, schedule, nil)
 	refusal := refused(status.AsError())
 	if refusal == nil {
-		return result, status
+		return plan, status
 	}
+	_, priority := groupSpec(group)
 	victims, err := g.potentialVictims(ctx, priority)
 	if err != nil {
 		return nil, fwk.AsStatus(err)
@@ -99,11 +113,11 @@ func (g *guard) preemptGroup(ctx context.Context, group fwk.PodGroupInfo, priori
 		if len(hidden) == before {
 			continue
 		}
-		result, status = g.tryGroup(ctx, group, schedule, hidden)
+		plan, status = g.tryGroup(ctx, group, schedule, hidden)
 		if r := refused(status.AsError()); r != nil {
 			refusal = r
 		} else if !status.IsRejected() {
-			return result, status
+			return plan, status
 		}
 	}
 	// Other victims than the refused ones may become available first.
@@ -113,17 +127,19 @@ func (g *guard) preemptGroup(ctx context.Context, group fwk.PodGroupInfo, priori
 }
 
 // tryGroup runs kube-scheduler's group evaluator with some pods hidden from its victims.
-func (g *guard) tryGroup(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc, hidden sets.Set[types.UID]) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+func (g *guard) tryGroup(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc, hidden sets.Set[types.UID]) (*round, *fwk.Status) {
 	snapshot := g.d.handle.MutableSnapshotSharedLister()
 	if err := snapshot.StartMutations(); err != nil {
 		return nil, fwk.AsStatus(fmt.Errorf("starting mutations: %w", err))
 	}
-	executor, _ := g.executor()
+	executor, r := g.executor()
 	result, status := upstream.NewPodGroupEvaluator(hidingHandle{g.d.handle, hidden}, executor, g.d.features).Preempt(ctx, group, schedule)
 	if err := snapshot.EndMutations(); err != nil {
+		r.cancel()
 		return nil, fwk.AsStatus(fmt.Errorf("ending mutations: %w", err))
 	}
-	return result, status
+	r.placement = result
+	return r, status
 }
 
 // potentialVictims returns the pods of each victim below a priority, the least important first.

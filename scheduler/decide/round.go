@@ -7,25 +7,30 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
+	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
 	"example.com/preemption/kube/stable/ledger"
 )
 
-// A round carries out one decision. The executor calls evict for each victim, concurrently. Under a
-// policy that protects pods the round evicts them itself, and checks their protection again.
+// A round carries out one decision. The executor or carryOut calls evict for each victim,
+// concurrently. Under a policy that protects pods the round evicts them itself, and checks their
+// protection again.
 type round struct {
 	pods        []*v1.Pod // the preemptor, or its members
 	node        string
-	reservation *ledger.Reservation // nil if no profile tracks budgets
-	intent      *Decision           // in shadow mode, what the policy would do
+	placement   *fwk.PodGroupPostFilterResult // a group's, in the place of node
+	reservation *ledger.Reservation           // nil if no profile tracks budgets
+	intent      *Decision                     // in shadow mode, what the policy would do
 	woken       bool
+	running     atomic.Bool // carryOut is evicting in the background
 
 	// These are set by start.
 	d         *Decider
@@ -147,10 +152,15 @@ func (r *round) fail(ctx context.Context, err error) {
 			klog.FromContext(ctx).Info("The preemptor backs off", "preemptor", klog.KObj(r.preemptor), "node", r.candidate.Name(), "result", result, "reason", err)
 		}
 		r.stop(err)
-		if r.reservation != nil {
-			r.reservation.Cancel()
-		}
+		r.cancel()
 	})
+}
+
+// cancel releases the victims whose eviction has not started.
+func (r *round) cancel() {
+	if r.reservation != nil {
+		r.reservation.Cancel()
+	}
 }
 
 // A lateRefusal is a protection's no after the decision. Its text is fit for the preemptor's event.

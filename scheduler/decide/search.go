@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -27,6 +26,9 @@ func (g *guard) search(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, s
 		return framework.NewPostFilterResultWithNominatedNode(""), fwk.NewStatus(fwk.Unschedulable, refusal.Error())
 	}
 	if status.IsSuccess() {
+		if err := r.carryOut(ctx); err != nil {
+			return nil, fwk.AsStatus(err)
+		}
 		r.node = result.NominatedNodeName
 		g.d.evictions.begin(pod, r)
 	}
@@ -36,29 +38,6 @@ func (g *guard) search(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, s
 		status = fwk.NewStatus(status.Code(), status.Message()+": "+strings.Join(slices.Compact(reasons), ", ")+".")
 	}
 	return result, status
-}
-
-// executor returns an executor that evicts nothing unless the guard admits the whole candidate,
-// and the round that it carries out. The victims are not known before
-// the executor runs, so it is synchronous: the next decision has to see them.
-func (g *guard) executor() (*upstream.Executor, *round) {
-	features := g.d.features
-	features.EnableAsyncPreemption = false
-	executor := upstream.NewExecutor(g.d.handle, features)
-	r := &round{}
-	var once sync.Once
-	var err error
-	executor.PreemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, _ string) (bool, error) {
-		once.Do(func() {
-			r.reservation, err = g.admit(c.Victims().Pods)
-			r.start(g.d, g, c, preemptor)
-		})
-		if err != nil {
-			return false, err
-		}
-		return r.evict(ctx, victim)
-	}
-	return executor, r
 }
 
 // evaluator returns kube-scheduler's evaluator with the policy in its dry runs and extenders.

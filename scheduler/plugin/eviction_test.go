@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,7 +15,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
 	clienttesting "k8s.io/client-go/testing"
+	fwk "k8s.io/kube-scheduler/framework"
 
 	"example.com/preemption/kube/stable"
 	"example.com/preemption/scheduler/decide"
@@ -92,14 +95,7 @@ func TestProtectionIsCheckedAtTheEviction(t *testing.T) {
 				}
 				b := newPolicyBench(t, s)
 				c.prepare(b)
-				attempt := func() string {
-					if path == "group" {
-						return b.scheduleGang(urgent("a")).Message()
-					}
-					_, status := b.schedule(urgent("a"))
-					return status.Message()
-				}
-				message := attempt()
+				message := b.attempt(path, urgent("a")).Message()
 				if got := b.requests(); got != c.requests {
 					t.Fatalf("requests %q (%s), want %q", got, message, c.requests)
 				}
@@ -114,13 +110,78 @@ func TestProtectionIsCheckedAtTheEviction(t *testing.T) {
 				}
 				if path == "library" && name == "a drain is faster" {
 					b.wantActivated("a")
-					if message := attempt(); !strings.Contains(message, "backing off for 2s") {
+					if message := b.attempt(path, urgent("a")).Message(); !strings.Contains(message, "backing off for 2s") {
 						t.Errorf("%q, want twice the delay", message)
 					}
 				}
 			})
 		}
 	}
+}
+
+// The API server does not answer the read of the PDBs until the preemptor has been through the
+// scheduling cycle twice.
+func TestEvictionsLeaveTheSchedulingCycle(t *testing.T) {
+	for _, path := range []string{"extender", "internal error", "resize", "group"} {
+		for _, fails := range []bool{false, true} {
+			t.Run(fmt.Sprint(path, ", fails ", fails), func(t *testing.T) {
+				s, a := crowded(), urgent("a")
+				s.features.EnableAsyncPreemption = true
+				switch path {
+				case "resize":
+					a.Spec.NodeName = "n1"
+				case "group":
+					s.features.EnableGenericWorkload = true
+				default:
+					s.nodes = append(s.nodes, node("n3", 1))
+					paths[path](&s)
+				}
+				b := newPolicyBench(t, s)
+				if fails {
+					b.failAll("list", "poddisruptionbudgets")
+				}
+				answer := make(chan struct{})
+				b.client.PrependReactor("list", "poddisruptionbudgets", func(clienttesting.Action) (bool, runtime.Object, error) {
+					select {
+					case <-answer:
+					case <-time.After(wait.ForeverTestTimeout):
+						t.Error("the scheduling cycle waits for the API server")
+					}
+					return false, nil, nil
+				})
+				if status := b.attempt(path, a); !status.IsSuccess() {
+					t.Fatal(status)
+				}
+				if message := b.attempt(path, a).Message(); !strings.Contains(message, "terminat") {
+					t.Errorf("%q, want it to wait for its victims", message)
+				}
+				close(answer)
+				if fails {
+					b.wantActivated("a")
+					if message := b.attempt(path, a).Message(); !strings.Contains(message, "backing off for 1s") || b.requests() != "" {
+						t.Errorf("%q, requests %q; want a back-off and none", message, b.requests())
+					}
+					return
+				}
+				b.fatal(wait.PollUntilContextTimeout(t.Context(), time.Millisecond, wait.ForeverTestTimeout, true, func(context.Context) (bool, error) {
+					return b.requests() == "create web-1, delete batch", nil
+				}))
+				// The snapshot does not show the evictions yet.
+				if message := b.attempt(path, a).Message(); !strings.Contains(message, "terminat") {
+					t.Errorf("%q, want it to go on waiting", message)
+				}
+			})
+		}
+	}
+}
+
+// attempt schedules a pod alone, or on the path "group" as a gang.
+func (b *policyBench) attempt(path string, p *v1.Pod) *fwk.Status {
+	if path == "group" {
+		return b.scheduleGang(p)
+	}
+	_, status := b.schedule(p)
+	return status
 }
 
 func (b *policyBench) failAll(verb, resource string) {

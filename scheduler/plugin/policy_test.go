@@ -450,12 +450,12 @@ type gang struct {
 }
 
 func podGroup(name string, priority int32) *schedulingv1beta1.PodGroup {
-	return &schedulingv1beta1.PodGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: "group"},
+	return &schedulingv1beta1.PodGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID("group-" + name)},
 		Spec: schedulingv1beta1.PodGroupSpec{Priority: &priority, DisruptionMode: &schedulingv1beta1.DisruptionMode{All: &schedulingv1beta1.AllDisruptionMode{}}}}
 }
 
 func (g *gang) GetUnscheduledPods() []*v1.Pod                               { return []*v1.Pod{g.member} }
-func (g *gang) GetPodGroup() *schedulingv1beta1.PodGroup                    { return podGroup("gang", 100) }
+func (g *gang) GetPodGroup() *schedulingv1beta1.PodGroup                    { return podGroup("gang-"+g.member.Name, 100) }
 func (g *gang) GetCompositePodGroup() *schedulingv1alpha3.CompositePodGroup { return nil }
 func (g *gang) GetPod() *v1.Pod                                             { return g.member }
 func (g *gang) GetNodeName() string                                         { return g.node }
