@@ -67,6 +67,11 @@ func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInf
 	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {
 		return nil, backingOff, held
 	}
+	if placement := g.placementToWaitOn(ctx, group, schedule); placement != nil && status.IsRejected() {
+		// kube-scheduler nominates a group only after a success.
+		young := refusal{g.reasons(hold{rules: sets.New(RuleMinRunTime)})}
+		return placement, fwk.NewStatus(fwk.Success, young.Error()), g.held
+	}
 	return nil, status, g.held
 }
 

@@ -2,8 +2,11 @@ package decide
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
+
+	fwk "k8s.io/kube-scheduler/framework"
 )
 
 // maxWaitNodes bounds the dry runs of nodeToWaitOn, at the size of kube-scheduler's smallest sample.
@@ -30,4 +33,20 @@ func (a *attempt) nodeToWaitOn() string {
 		}
 	}
 	return ""
+}
+
+// placementToWaitOn is nodeToWaitOn for a pod group. It returns nil if more than minRunTime is in
+// the way.
+func (g *guard) placementToWaitOn(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) *fwk.PodGroupPostFilterResult {
+	if !g.held.rules.Has(RuleMinRunTime) {
+		return nil
+	}
+	later := g.again()
+	later.ignoresRunTime = true
+	plan, status := later.planGroup(ctx, group, schedule)
+	if !status.IsSuccess() {
+		return nil
+	}
+	plan.cancel()
+	return plan.placement
 }

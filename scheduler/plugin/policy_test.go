@@ -466,7 +466,7 @@ func (g *gang) GetPodInfo() fwk.PodInfo                                     { re
 func (b *policyBench) scheduleGang(member *v1.Pod) *fwk.Status {
 	b.fatal(b.pods.Add(member))
 	g := &gang{member: member}
-	_, status := b.plugin.PodGroupPostFilter(b.t.Context(), framework.NewCycleState(), g, func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
+	result, status := b.plugin.PodGroupPostFilter(b.t.Context(), framework.NewCycleState(), g, func(ctx context.Context) (*fwk.PodGroupAssignments, *fwk.Status) {
 		g.state = framework.NewCycleState()
 		b.framework.RunPreFilterPlugins(ctx, g.state, member)
 		for _, g.node = range []string{"n1", "n2", "n3"} {
@@ -477,7 +477,8 @@ func (b *policyBench) scheduleGang(member *v1.Pod) *fwk.Status {
 		return nil, fwk.NewStatus(fwk.Unschedulable, "no node")
 	})
 	if status.IsSuccess() {
-		b.nominated[g.node] = append(b.nominated[g.node], member)
+		node := result.NominatingInfos[types.NamespacedName{Namespace: member.Namespace, Name: member.Name}].NominatedNodeName
+		b.nominated[node] = append(b.nominated[node], member)
 	}
 	return status
 }

@@ -59,6 +59,31 @@ func TestNominatedWhileItWaitsForMinRunTime(t *testing.T) {
 	})
 }
 
+// n1 would also need a PDB to recover.
+func TestGroupIsNominatedWhileItWaitsForMinRunTime(t *testing.T) {
+	s := guarded()
+	s.args.MinRunTime, s.features.EnableGenericWorkload = "3s", true
+	s.nodes, s.pods[1] = s.nodes[:2], ready(pod("young", "n2", 10, 2000, 0), "db")
+	s.pods, s.budgets = s.pods[:2], append(s.budgets, pdb("db", 1, 1))
+	b := newPolicyBench(t, s)
+	s.pods[1].Status.StartTime.Time = time.Now()
+	status := b.scheduleGang(urgent("a"))
+	if len(b.nominated["n2"]) != 1 || !strings.Contains(status.Message(), "minRunTime 3s") || b.requests() != "" {
+		t.Fatalf("%v, requests %q; want it to wait on n2", status, b.requests())
+	}
+	b.wantActivated("a")
+	if status := b.scheduleGang(urgent("a")); b.requests() != "create young" {
+		t.Errorf("%v, requests %q; want young evicted", status, b.requests())
+	}
+
+	s.budgets[1] = pdb("db", 1, 0)
+	b = newPolicyBench(t, s)
+	s.pods[1].Status.StartTime.Time = time.Now()
+	if status := b.scheduleGang(urgent("a")); !status.IsRejected() {
+		t.Errorf("%v, want no nomination where a PDB is in the way too", status)
+	}
+}
+
 func TestBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
 	for scheduler, backsOff := range map[string]bool{"other": true, "": false} {
 		s := best()
