@@ -3,6 +3,7 @@ package decide
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -93,6 +94,10 @@ func (d *Decider) madeRoom(pod *v1.Pod, node string) {
 	d.backoffs.mu.Lock()
 	defer d.backoffs.mu.Unlock()
 	x := d.backoffs.of(pod)
+	// A group that only waits counts as preempting again, and a taker may have come meanwhile.
+	if x.node == node && x.victimsLeaving(info) {
+		return
+	}
 	x.node, x.before = node, sets.New[types.UID]()
 	for _, p := range info.GetPods() {
 		x.before.Insert(p.GetPod().UID)
@@ -112,7 +117,7 @@ func (d *Decider) checkRoom(pods ...*v1.Pod) {
 
 // roomTaker returns a pod that ignored the pod's nomination, once the victims are gone, or nil. One
 // of the same or a higher priority would have got the room from any scheduler.
-func (d *Decider) roomTaker(pod *v1.Pod) (taker *v1.Pod) {
+func (d *Decider) roomTaker(pod *v1.Pod) *v1.Pod {
 	d.backoffs.mu.Lock()
 	defer d.backoffs.mu.Unlock()
 	x := d.backoffs.pods[pod.UID]
@@ -120,16 +125,18 @@ func (d *Decider) roomTaker(pod *v1.Pod) (taker *v1.Pod) {
 		return nil
 	}
 	info, err := d.handle.SnapshotSharedLister().NodeInfos().Get(x.node)
-	if err != nil {
+	if err != nil || x.victimsLeaving(info) {
 		return nil
 	}
 	for _, p := range info.GetPods() {
-		switch other := p.GetPod(); {
-		case x.before.Has(other.UID) && ledger.Preempted(other):
-			return nil
-		case !x.before.Has(other.UID) && other.Spec.SchedulerName != pod.Spec.SchedulerName && corev1helpers.PodPriority(other) < corev1helpers.PodPriority(pod):
-			taker = other
+		other := p.GetPod()
+		if !x.before.Has(other.UID) && other.Spec.SchedulerName != pod.Spec.SchedulerName && corev1helpers.PodPriority(other) < corev1helpers.PodPriority(pod) {
+			return other
 		}
 	}
-	return taker
+	return nil
+}
+
+func (x *backoff) victimsLeaving(node fwk.NodeInfo) bool {
+	return slices.ContainsFunc(node.GetPods(), func(p fwk.PodInfo) bool { return x.before.Has(p.GetPod().UID) && ledger.Preempted(p.GetPod()) })
 }

@@ -1,11 +1,13 @@
 package plugin
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	schedulercache "k8s.io/kubernetes/pkg/scheduler/backend/cache"
 
 	"example.com/preemption/scheduler/decide"
@@ -102,6 +104,33 @@ func TestBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
 		b.wantHeld(urgent("a"), decide.RuleBackoff, "backing off for 10s because a pod of scheduler other has taken the room that was made on node n1")
 		if _, status := b.schedule(urgent("a")); !strings.Contains(status.Message(), "for 10s") {
 			t.Errorf("%v: a second attempt has changed the back-off", status)
+		}
+	}
+}
+
+// kube-scheduler calls it a success, too, when a group only waits for its victims.
+func TestGroupBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
+	for _, args := range []Args{{}, {NeverEvict: selecting("kept")}} {
+		s := crowded()
+		s.args, s.features.EnableGenericWorkload = args, true
+		b, member := newPolicyBench(t, s), urgent("a")
+		if status := b.scheduleGang(member); len(b.deleted()) != 2 {
+			t.Fatalf("%v, want both pods evicted", status)
+		}
+		member.Status.NominatedNodeName = "n1"
+
+		refill, slow := pod("refill", "n1", 10, 1000, 1), s.pods[0].DeepCopy()
+		refill.Spec.SchedulerName, slow.DeletionTimestamp = "other", new(metav1.Now())
+		slow.Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
+		b.fatal(errors.Join(b.pods.Add(refill), b.client.Tracker().Add(refill)))
+		*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill, slow}, s.nodes)
+		if status := b.scheduleGang(member); !status.IsSuccess() || b.requests() != "" {
+			t.Fatalf("%v, requests %q; want it to wait", status, b.requests())
+		}
+
+		*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill}, s.nodes)
+		if status := b.scheduleGang(member); !strings.Contains(status.Message(), "backing off for 10s because a pod of scheduler other") || b.requests() != "" {
+			t.Errorf("%v, requests %q; want a back-off", status, b.requests())
 		}
 	}
 }
