@@ -105,6 +105,29 @@ func TestEvictions(t *testing.T) {
 		c.awaitPreempted("kept")
 	})
 
+	// An eviction is a creation, which admission forbids there. No controller empties the namespace.
+	t.Run("a terminating namespace", func(t *testing.T) {
+		c.in(t).node("n", 1)
+		c.Kubectl(t, "", "create", "namespace", "old")
+		c.Kubectl(t, "", "-n", "old", "run", "leftover", "--image=none", "--labels=app=old",
+			`--overrides={"spec": {"nodeName": "n", "containers": [{"name": "c", "image": "none", "resources": {"requests": {"cpu": "1"}}}]}}`)
+		c.Kubectl(t, "", "-n", "old", "patch", "pod", "leftover", "--subresource=status", "-p", `{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}`)
+		c.Kubectl(t, "", "-n", "old", "create", "pdb", "old", "--selector=app=old", "--min-available=0")
+		c.Kubectl(t, "", "-n", "old", "wait", "pdb/old", "--for=jsonpath={.status.disruptionsAllowed}=1", "--timeout=90s")
+		c.Kubectl(t, "", "delete", "namespace", "old", "--wait=false")
+		c.urgent("urgent")
+		scheduler := c.start("", config)
+		c.await("the victim to be preempted", func() bool {
+			pod, err := c.client.CoreV1().Pods("old").Get(t.Context(), "leftover", metav1.GetOptions{})
+			c.check(err)
+			return pod.DeletionTimestamp != nil && stable.Preempted(pod)
+		})
+		c.Kubectl(t, "", "-n", "old", "delete", "pod", "leftover", "--force")
+		if out := scheduler.Output(); strings.Contains(out, warning) || strings.Contains(out, "The preemptor backs off") {
+			t.Error("want neither a back-off nor a missing permission")
+		}
+	})
+
 	t.Run("without pods/eviction", func(t *testing.T) {
 		c.in(t).Kubectl(t, "", "delete", "clusterrolebinding", "preemption-scheduler-eviction")
 		for i := range 3 {
