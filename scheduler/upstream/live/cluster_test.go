@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/yaml"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -28,6 +29,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/kubernetes/cmd/kube-apiserver/app/options"
+	"k8s.io/kubernetes/pkg/features"
 	"k8s.io/kubernetes/test/integration/framework"
 )
 
@@ -57,6 +59,9 @@ func newCluster(t *testing.T) *cluster {
 			// Without service accounts, and without the controller that would take the
 			// taint off new nodes again.
 			o.Admission.GenericAdmission.DisablePlugins = []string{"ServiceAccount", "TaintNodesByCondition"}
+			if utilfeature.DefaultFeatureGate.Enabled(features.GenericWorkload) {
+				o.APIEnablement.RuntimeConfig = map[string]string{"scheduling.k8s.io/v1beta1": "true"}
+			}
 		},
 	})
 	t.Cleanup(func() { down(); stop() })
@@ -165,6 +170,7 @@ func (c *cluster) pod(name, node, class, app, cpu string, started time.Time) *v1
 		return p
 	}
 	p.Status.Phase = v1.PodRunning
+	p.Status.Conditions = []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}
 	start := metav1.NewTime(started)
 	p.Status.StartTime = &start
 	p, err := c.CoreV1().Pods("default").UpdateStatus(c.t.Context(), p, metav1.UpdateOptions{})
@@ -191,11 +197,14 @@ type scheduler struct {
 	log  *bytes.Buffer
 }
 
-func (c *cluster) startScheduler() *scheduler {
+func (c *cluster) startScheduler() *scheduler { return c.startSchedulerWith(strings.NewReplacer()) }
+
+// startSchedulerWith replaces texts in the sample configuration, and adds flags.
+func (c *cluster) startSchedulerWith(changes *strings.Replacer, flags ...string) *scheduler {
 	sample, err := os.ReadFile("../../cmd/kube-scheduler/config.yaml")
 	c.fatal(err)
 	config := filepath.Join(c.t.TempDir(), "config.yaml")
-	c.fatal(os.WriteFile(config, append(sample, "clientConnection:\n  kubeconfig: "+c.throughGate+"\n"...), 0o666))
+	c.fatal(os.WriteFile(config, []byte(changes.Replace(string(sample))+"clientConnection:\n  kubeconfig: "+c.throughGate+"\n"), 0o666))
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	c.fatal(err)
 	port := listener.Addr().(*net.TCPAddr).Port
@@ -204,6 +213,7 @@ func (c *cluster) startScheduler() *scheduler {
 	s.Cmd = exec.Command(filepath.Join(c.bin, "kube-scheduler"), "--config="+config, "--v=2",
 		fmt.Sprintf("--secure-port=%d", port), "--bind-address=127.0.0.1", "--cert-dir="+c.t.TempDir(),
 		"--authentication-kubeconfig="+c.throughGate, "--authorization-kubeconfig="+c.throughGate)
+	s.Args = append(s.Args, flags...)
 	s.Stdout, s.Stderr = s.log, s.log
 	c.fatal(s.Start())
 	c.t.Cleanup(func() {

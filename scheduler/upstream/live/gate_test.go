@@ -17,10 +17,11 @@ import (
 // A gate is what the scheduler talks to in the place of the API server. It has the
 // rights of the scheduler's service account, writes down which pods were deleted,
 // and can stop the scheduler in the middle of a preemption: then it lets one
-// deletion through and keeps back those after it.
+// deletion through and keeps back those after it. Evictions wait until it is opened.
 type gate struct {
 	*httptest.Server
-	held, opened chan struct{} // closed when a deletion is kept back, and when none is any more
+	held, opened chan struct{} // closed when a request is kept back, and when none is any more
+	hold         func()        // closes held
 
 	mu      sync.Mutex
 	evicted []string // the deletions that the API server carried out
@@ -46,6 +47,7 @@ func newGate(config *rest.Config) (*gate, error) {
 		FlushInterval: -1, // watches
 	}
 	g := &gate{held: make(chan struct{}), opened: make(chan struct{})}
+	g.hold = sync.OnceFunc(func() { close(g.held) })
 	proxy.ModifyResponse = func(r *http.Response) error {
 		if pod := deletedPod(r.Request); pod != "" && r.StatusCode == http.StatusOK {
 			g.mu.Lock()
@@ -58,6 +60,10 @@ func newGate(config *rest.Config) (*gate, error) {
 		if deletedPod(r) != "" && g.keepBack() {
 			<-g.opened
 			return // who asked for it is gone
+		}
+		if path.Base(r.URL.Path) == "eviction" {
+			g.hold()
+			<-g.opened
 		}
 		proxy.ServeHTTP(w, r)
 	}))
@@ -78,9 +84,7 @@ func (g *gate) keepBack() bool {
 	if isClosed(g.opened) || len(g.evicted) == 0 {
 		return false
 	}
-	if !isClosed(g.held) {
-		close(g.held)
-	}
+	g.hold()
 	return true
 }
 

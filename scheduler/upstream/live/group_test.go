@@ -1,0 +1,108 @@
+//go:build live
+
+package live
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	featuregatetesting "k8s.io/component-base/featuregate/testing"
+	"k8s.io/kubernetes/pkg/features"
+)
+
+// A gang needs ten whole nodes, whose pods are young and under a PDB. It keeps the room that frees
+// up while it waits, and other pods are scheduled while its evictions hang.
+func TestGroupUnderAPolicy(t *testing.T) {
+	const nodes, perNode = 10, 4
+	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.GenericWorkload, true)
+	c := newCluster(t)
+	c.class("low", 100)
+	c.class("urgent", 1000)
+	for i := range nodes {
+		c.node(fmt.Sprint("node-", i), fmt.Sprint(perNode))
+	}
+	c.startSchedulerWith(strings.NewReplacer("budgets: AsUpstream", "budgets: Respected", "# minRunTime", "minRunTime"), "--feature-gates=GenericWorkload=true")
+	c.pod("first", "", "low", "other", "0", time.Time{})
+	c.awaitPods("first", 1, bound)
+
+	started := time.Now().Add(30*time.Second - 10*time.Minute)
+	const victims = nodes*perNode - 1 // one CPU is free
+	for i := range victims {
+		c.pod(fmt.Sprint("web-", i), fmt.Sprint("node-", i%nodes), "low", "web", "1", started)
+	}
+	c.allowAll("web", victims)
+	c.gang("gang", "urgent", nodes, fmt.Sprint(perNode))
+	c.awaitPods("gang", nodes, func(p *v1.Pod) bool { return p.Status.NominatedNodeName != "" })
+	c.eventually("the reason in the group's condition", func() (bool, error) {
+		group, err := c.SchedulingV1beta1().PodGroups("default").Get(t.Context(), "gang", metav1.GetOptions{})
+		return err == nil && strings.Contains(fmt.Sprint(group.Status.Conditions), "Victims are protected by minRunTime"), err
+	})
+	c.pod("overtaker", "", "low", "other", "1", time.Time{})
+	c.awaitPods("overtaker", 1, func(p *v1.Pod) bool { return !bound(p) && len(p.Status.Conditions) > 0 })
+
+	c.eventually("the first eviction", func() (bool, error) { return isClosed(c.gate.held), nil })
+	if age := time.Since(started); age < 10*time.Minute-time.Second { // start times have whole seconds
+		t.Errorf("a pod is evicted after %v", age)
+	}
+	c.pod("meanwhile", "", "low", "other", "0", time.Time{})
+	c.awaitPods("meanwhile", 1, bound)
+
+	c.gate.open()
+	c.awaitPods("web", victims, func(p *v1.Pod) bool { return p.DeletionTimestamp != nil && targeted(p) })
+	c.finishTerminating()
+	c.awaitPods("gang", nodes, bound)
+	if deleted := c.gate.deletions(); len(deleted) > 0 {
+		t.Errorf("deleted instead of evicted: %v", deleted)
+	}
+}
+
+func bound(p *v1.Pod) bool { return p.Spec.NodeName != "" }
+
+// awaitPods waits until so many pods of a name prefix pass a test.
+func (c *cluster) awaitPods(prefix string, want int, test func(*v1.Pod) bool) {
+	c.t.Helper()
+	c.eventually(fmt.Sprint(want, " pods named ", prefix), func() (bool, error) {
+		got := 0
+		for name, p := range c.pods() {
+			if strings.HasPrefix(name, prefix) && test(p) {
+				got++
+			}
+		}
+		return got == want, nil
+	})
+}
+
+// allowAll creates a PDB that allows the eviction of all pods of an app. No controller runs here.
+func (c *cluster) allowAll(app string, pods int32) {
+	pdbs := c.PolicyV1().PodDisruptionBudgets("default")
+	pdb, err := pdbs.Create(c.t.Context(), &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: app},
+		Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}}}, metav1.CreateOptions{})
+	c.fatal(err)
+	pdb.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: pdb.Generation, ExpectedPods: pods, CurrentHealthy: pods, DisruptionsAllowed: pods}
+	_, err = pdbs.UpdateStatus(c.t.Context(), pdb, metav1.UpdateOptions{})
+	c.fatal(err)
+}
+
+// gang creates a pod group and its pending members.
+func (c *cluster) gang(name, class string, members int32, cpu string) {
+	c.eventually("creating pod group "+name, func() (bool, error) { // admission learns of the class late
+		_, err := c.SchedulingV1beta1().PodGroups("default").Create(c.t.Context(), &schedulingv1beta1.PodGroup{ObjectMeta: metav1.ObjectMeta{Name: name},
+			Spec: schedulingv1beta1.PodGroupSpec{PriorityClassName: class,
+				SchedulingPolicy: schedulingv1beta1.PodGroupSchedulingPolicy{Gang: &schedulingv1beta1.GangSchedulingPolicy{MinCount: members}}}}, metav1.CreateOptions{})
+		return err == nil, err
+	})
+	for i := range members {
+		_, err := c.CoreV1().Pods("default").Create(c.t.Context(), &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(name, "-", i)},
+			Spec: v1.PodSpec{SchedulerName: schedulerName, PriorityClassName: class, SchedulingGroup: &v1.PodSchedulingGroup{PodGroupName: &name},
+				Containers: []v1.Container{{Name: "c", Image: "none", Resources: v1.ResourceRequirements{Requests: v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu)}}}}}}, metav1.CreateOptions{})
+		c.fatal(err)
+	}
+}
