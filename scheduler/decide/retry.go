@@ -32,6 +32,7 @@ type heldPod struct {
 	pod            *v1.Pod
 	hold           hold      // empty once the pod has been activated
 	since, decided time.Time // the first attempt that was held back, and the start of the last
+	free           bool      // the last attempt was not; since is kept in case the next one is
 	logged         string
 }
 
@@ -42,11 +43,13 @@ func (d *Decider) setHold(ctx context.Context, held hold, began time.Time, pods 
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, pod := range pods {
+		p, known := h.pods[pod.UID]
 		if len(held.rules) == 0 {
-			delete(h.pods, pod.UID)
+			if known {
+				h.pods[pod.UID] = heldPod{pod: pod, since: p.since, free: true}
+			}
 			continue
 		}
-		p, known := h.pods[pod.UID]
 		if !known {
 			p.since = began
 		}
@@ -54,7 +57,7 @@ func (d *Decider) setHold(ctx context.Context, held hold, began time.Time, pods 
 			p.logged = description
 			klog.FromContext(ctx).Info("A preemptor is held back", "pod", klog.KObj(pod), "by", description)
 		}
-		p.pod, p.hold, p.decided = pod, held, began
+		p.pod, p.hold, p.decided, p.free = pod, held, began, false
 		h.pods[pod.UID] = p
 	}
 }
@@ -101,14 +104,17 @@ func (h *heldPods) due(waiting func(*v1.Pod) bool, budgets func() *ledger.Budget
 	return due
 }
 
-// count returns how many pods are held back, and for how long the oldest has been.
+// count returns how many pods are held back, and how long ago the oldest first was.
 func (h *heldPods) count() (pods int, oldest time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, p := range h.pods {
-		oldest = max(oldest, time.Since(p.since))
+		if !p.free {
+			pods++
+			oldest = max(oldest, time.Since(p.since))
+		}
 	}
-	return len(h.pods), oldest
+	return pods, oldest
 }
 
 // retry activates pods that no event would wake, until the context ends.

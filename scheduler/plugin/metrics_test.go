@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/component-base/metrics/legacyregistry"
 	"k8s.io/component-base/metrics/testutil"
 
@@ -86,4 +87,31 @@ func TestAgeOfTheOldestHeldBackPod(t *testing.T) {
 	})
 	b.fatal(b.pods.Delete(urgent("a")))
 	await("the age to be zero", func(seconds float64) bool { return seconds == 0 })
+}
+
+// A pod that evicts in vain between its back-offs starves all the same.
+func TestAgeOutlastsAPreemption(t *testing.T) {
+	s := guarded()
+	s.nodes, s.pods = s.nodes[:2], s.pods[:2]
+	b := newPolicyBench(t, s)
+	age := func() float64 {
+		seconds, err := testutil.GetGaugeMetricValue(oldestHeldBack.WithLabelValues("test"))
+		b.fatal(err)
+		return seconds
+	}
+	b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+	heldSince := time.Now()
+	controlplane.Await(t, time.Minute, "the age to grow", func() bool { return age() > 1 })
+	b.fatal(b.pdbs.Update(pdb("web", 2, 1)))
+	b.wantEvicts(urgent("a"), "n1", "web-1")
+	controlplane.Await(t, time.Minute, "the pod not to count", func() bool { return age() == 0 })
+
+	b.nominated["n1"] = []*v1.Pod{pod("rival", "", 200, 2000, 0)}
+	b.nominated["n1"][0].Status.NominatedNodeName = "n1"
+	want := time.Since(heldSince).Seconds()
+	b.wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+	controlplane.Await(t, time.Minute, "the pod to count again", func() bool { return age() > 0 })
+	if got := age(); got < want {
+		t.Errorf("held back for %.1f s, want at least %.1f", got, want)
+	}
 }
