@@ -124,6 +124,7 @@ func (d *Decider) Preempt(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod
 		held = a.guard.held
 		if node := a.nodeToWaitOn(); node != "" && status.IsRejected() {
 			result = framework.NewPostFilterResultWithNominatedNode(node)
+			held.keepRoom(began)
 		}
 	}
 	d.nominated(pod, result)

@@ -68,6 +68,7 @@ func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInf
 		return nil, backingOff, held
 	}
 	if placement := g.placementToWaitOn(ctx, group, schedule); placement != nil && status.IsRejected() {
+		g.held.keepRoom(g.now)
 		// kube-scheduler nominates a group only after a success.
 		young := refusal{g.reasons(hold{rules: sets.New(RuleMinRunTime)})}
 		return placement, fwk.NewStatus(fwk.Success, young.Error()), g.held

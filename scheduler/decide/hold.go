@@ -27,6 +27,10 @@ func (h *hold) add(rule Rule, until time.Time, budgets ...*ledger.Budget) {
 	h.rules.Insert(rule)
 	h.budgets.Insert(budgets...)
 	h.watched.Insert(budgets...)
+	h.endBy(until)
+}
+
+func (h *hold) endBy(until time.Time) {
 	if !until.IsZero() && (h.until.IsZero() || until.Before(h.until)) {
 		h.until = until
 	}

@@ -5,12 +5,20 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	fwk "k8s.io/kube-scheduler/framework"
 )
 
 // maxWaitNodes bounds the dry runs of nodeToWaitOn, at the size of kube-scheduler's smallest sample.
 const maxWaitNodes = 100
+
+// recheck is how long a pod keeps room without being decided again. Another protection may begin
+// meanwhile, and then the room would stay idle for nothing.
+const recheck = 30 * time.Second
+
+// keepRoom limits the hold of a preemptor that is nominated while it waits.
+func (h *hold) keepRoom(now time.Time) { h.endBy(now.Add(recheck)) }
 
 // nodeToWaitOn returns a node on which only minRunTime keeps the pod from preempting, or "". The pod
 // is nominated to it. Otherwise lower pods would take the room that frees up there, each with a new

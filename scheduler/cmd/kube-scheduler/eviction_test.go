@@ -105,6 +105,18 @@ func TestEvictions(t *testing.T) {
 		c.awaitPreempted("kept")
 	})
 
+	t.Run("room is not kept for a victim that stays", func(t *testing.T) {
+		c.in(t).node("n", 2)
+		c.pod(podSpec{name: "young", node: "n", priority: 10, cpu: 1})
+		c.pod(large)
+		c.start("", strings.Replace(config, "# minRunTime", "minRunTime", 1))
+		c.awaitHeld("urgent", "minRunTime")
+		c.pod(podSpec{name: "small", priority: 10, cpu: 1})
+		c.awaitHeld("small", "Insufficient cpu")
+		c.check(c.label("young", `{"example.com/never-evict": "true"}`))
+		c.awaitRunning("small", 1)
+	})
+
 	// An eviction is a creation, which admission forbids there. No controller empties the namespace.
 	t.Run("a terminating namespace", func(t *testing.T) {
 		c.in(t).node("n", 1)
