@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"example.com/preemption"
+	"example.com/preemption/scheduler/decide"
 	"example.com/preemption/scheduler/plugin"
 )
 
@@ -31,16 +32,30 @@ func readConfig(file string) (kubeconfig string, err error) {
 		return "", err
 	}
 	for i, profile := range config.Profiles {
-		for _, c := range profile.PluginConfig {
-			if c.Name != plugin.Name {
-				continue
-			}
-			if _, err := plugin.PolicyOf(&runtime.Unknown{Raw: c.Args.Raw}); err != nil {
-				return "", fmt.Errorf("profiles[%d]: plugin %s: %w", i, plugin.Name, err)
-			}
+		if err := checkArgs(profile.PluginConfig); err != nil {
+			return "", fmt.Errorf("profiles[%d]: %w", i, err)
 		}
 	}
 	return config.ClientConnection.Kubeconfig, nil
+}
+
+// checkArgs also finds protections under a misspelt name, which kube-scheduler would ignore.
+func checkArgs(all []configv1.PluginConfig) error {
+	configured := slices.ContainsFunc(all, func(c configv1.PluginConfig) bool { return c.Name == plugin.Name })
+	for _, c := range all {
+		policy, err := plugin.PolicyOf(&runtime.Unknown{Raw: c.Args.Raw})
+		switch {
+		case c.Name == plugin.Name && err != nil:
+			return fmt.Errorf("plugin %s: %w", plugin.Name, err)
+		case !configured && protects(policy):
+			return fmt.Errorf("no plugin reads the arguments of %q, so they would protect no pod: name them %s", c.Name, plugin.Name)
+		}
+	}
+	return nil
+}
+
+func protects(p decide.Policy) bool {
+	return p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil
 }
 
 // checkProfiles refuses a profile that protects pods and leaves DefaultPreemption enabled.
@@ -63,7 +78,7 @@ func checkProfiles(file string) error {
 				continue
 			}
 			// readConfig has reported bad arguments.
-			if p, _ := plugin.PolicyOf(c.Args); p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil {
+			if p, _ := plugin.PolicyOf(c.Args); protects(p) {
 				return fmt.Errorf("%s: profile %s: %s would evict the pods that %s protects: disable it under plugins.multiPoint",
 					file, profile.SchedulerName, names.DefaultPreemption, plugin.Name)
 			}

@@ -145,6 +145,7 @@ func TestDoesNotStart(t *testing.T) {
 	for want, config := range map[string]string{
 		"cannot reach the API server":                  sample(t),
 		`plugin Preemption: args.budgets: Unsupported`: sample(t, "budgets: AsUpstream", "budgets: Kept"),
+		"would protect no pod: name them Preemption":   sample(t, "budgets: AsUpstream", "budgets: Respected", "Preemption\n    args", "preemption\n    args"),
 	} {
 		out, err := exec.CommandContext(t.Context(), self, "--config="+write(config+nowhere), "--secure-port=0").CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {
