@@ -14,8 +14,10 @@ import (
 	"fmt"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/defaultpreemption"
@@ -116,6 +118,9 @@ func newPlugin(ctx context.Context, name string, args *Args, handle fwk.Handle, 
 		return p.Accept
 	}
 	policy.Orders = func() []preemption.Order { return p.Orders }
+	klog.FromContext(ctx).Info("The policy of preemption", "profile", handle.ProfileName(), "budgets", args.Budgets,
+		"violateBudgetsFromPriority", args.ViolateBudgetsFromPriority, "victims", args.Victims,
+		"minRunTime", policy.MinRunTime, "neverEvict", metav1.FormatLabelSelector(args.NeverEvict), "shadow", args.Shadow)
 	o := newObserver(handle.ProfileName())
 	policy.HeldBack, policy.Reports = o.heldBack, o.reports()
 	return p, p.decider.Enforce(ctx, policy)

@@ -66,6 +66,9 @@ func TestOnControlPlane(t *testing.T) {
 		if strings.Contains(out, "forbidden") {
 			t.Error("the shipped roles lack a permission")
 		}
+		if !strings.Contains(out, `profile="preemption-scheduler" budgets="Respected"`) {
+			t.Error("the log does not say which policy is in force")
+		}
 		if c.Version < "v1.37" && !strings.Contains(out, "Turned off feature gates") {
 			t.Error("the log does not say which gates are off")
 		}
