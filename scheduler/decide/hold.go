@@ -2,6 +2,8 @@ package decide
 
 import (
 	"fmt"
+	"iter"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -64,17 +66,23 @@ func (g *guard) reasons(h hold) (reasons []string) {
 // maxLogged keeps a log line short where thousands of PDBs are in the way.
 const maxLogged = 20
 
-// describe says all about a hold, for the log.
-func (d *Decider) describe(h hold) string {
-	var pdbs, parts []string
-	for b := range h.budgets {
+// namesOf lists PDBs for the log.
+func namesOf(budgets iter.Seq[*ledger.Budget]) string {
+	var pdbs []string
+	for b := range budgets {
 		pdbs = append(pdbs, b.Name().String())
 	}
 	slices.Sort(pdbs)
 	if more := len(pdbs) - maxLogged; more > 0 {
 		pdbs = append(pdbs[:maxLogged], fmt.Sprintf("and %d more", more))
 	}
-	details := map[Rule]string{RuleBudgets: strings.Join(pdbs, " "), RuleMinRunTime: d.policy.MinRunTime.String(), RuleNeverEvict: fmt.Sprint(d.policy.NeverEvict)}
+	return strings.Join(pdbs, " ")
+}
+
+// describe says all about a hold, for the log.
+func (d *Decider) describe(h hold) string {
+	var parts []string
+	details := map[Rule]string{RuleBudgets: namesOf(maps.Keys(h.budgets)), RuleMinRunTime: d.policy.MinRunTime.String(), RuleNeverEvict: fmt.Sprint(d.policy.NeverEvict)}
 	for _, rule := range sets.List(h.rules) {
 		parts = append(parts, strings.TrimSpace(rule.String()+" "+details[rule]))
 	}

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -9,6 +10,8 @@ import (
 	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
+
+	"example.com/preemption/kube/stable/ledger"
 )
 
 // A ShadowReport compares one of kube-scheduler's preemptions with what the policy would have done.
@@ -52,8 +55,9 @@ func (d *Decider) reportShadow(ctx context.Context, g *guard, intent *Decision, 
 			report.Spared[rule]++
 		}
 	}
+	var violated []*ledger.Budget
 	if g != nil && g.budgets != nil {
-		violations = g.budgets.Violations(victims)
+		violations, violated = g.budgets.Violations(victims), g.budgets.Tally().Try(victims)
 		if saved := violations - intent.Violations; saved > 0 && (g.respects() || intent.Outcome == Preempts) {
 			report.Spared[RuleBudgets] = saved
 		}
@@ -70,7 +74,7 @@ func (d *Decider) reportShadow(ctx context.Context, g *guard, intent *Decision, 
 	if report.Result == ShadowHeldBack || report.Result == ShadowOtherVictims || len(report.Spared) > 0 {
 		klog.FromContext(ctx).Info("The shadow policy would have decided otherwise", "preemptor", klog.KObj(preemptor), "result", report.Result,
 			"node", c.Name(), "victims", klog.KObjSlice(victims), "policyNode", intent.Node, "policyVictims", klog.KObjSlice(intent.Victims),
-			"violationsSaved", report.Spared[RuleBudgets], "minRunTime", report.Spared[RuleMinRunTime], "neverEvict", report.Spared[RuleNeverEvict])
+			"violatedPDBs", namesOf(slices.Values(violated)), "violationsSaved", report.Spared[RuleBudgets], "minRunTime", report.Spared[RuleMinRunTime], "neverEvict", report.Spared[RuleNeverEvict])
 	}
 	d.policy.Reports.shadow(report)
 }

@@ -252,11 +252,15 @@ func TestShadow(t *testing.T) {
 			s := guarded()
 			s.args.Shadow = true
 			c.change(&s)
-			b, lines := newPolicyBench(t, s), 0
-			b.logger = funcr.New(func(_, args string) { lines += strings.Count(args, "would have decided otherwise") }, funcr.Options{})
+			b, log := newPolicyBench(t, s), ""
+			b.logger = funcr.New(func(_, args string) { log += args }, funcr.Options{})
 			shadowDecisions.Reset()
 			shadowSpared.Reset()
 			b.schedule(urgent("a"))
+			lines := strings.Count(log, "would have decided otherwise")
+			if strings.Contains(log, `"violatedPDBs"="default/web"`) != slices.Contains(c.want, "shadow_spared_total budgets 1") {
+				t.Errorf("the log says %s", log)
+			}
 			got := slices.DeleteFunc(series(t, "test"), func(s string) bool { return !strings.HasPrefix(s, "shadow") })
 			if b.requests() != "delete web-1" || !slices.Equal(got, c.want) || lines != len(c.want)-1 {
 				t.Errorf("requests %q, %d log lines, metrics %q; want web-1 deleted and %q", b.requests(), lines, got, c.want)
