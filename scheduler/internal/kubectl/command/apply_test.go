@@ -135,3 +135,19 @@ func TestProtectionIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestHeldBackPodWithoutTheConfiguration(t *testing.T) {
+	for message, warns := range map[string]bool{
+		"preemption: 0/1 nodes are available: 1 Victims are protected by neverEvict.": true,
+		"preemption: backing off for 10s because an eviction failed.":                 true,
+		"0/1 nodes are available: 1 Insufficient cpu.":                                false,
+	} {
+		cluster := oneNode + documents(ownedPod("web-1", "web", "4", ""), `{apiVersion: v1, kind: Pod, metadata: {name: p},
+			spec: {priority: 9, containers: [{name: a, resources: {requests: {cpu: 4}}}]},
+			status: {conditions: [{type: PodScheduled, status: "False", message: "`+message+`"}]}}`)
+		_, stdout, stderr := run([]byte(cluster), "explain", "p", "-f", "-")
+		if !strings.Contains(stdout, "preemption clears node") || strings.Contains(stdout, "its scheduler holds it back") != warns {
+			t.Errorf("after %q, want a warning: %t\n%s%s", message, warns, stdout, stderr)
+		}
+	}
+}

@@ -3,12 +3,14 @@ package explain
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
+	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -158,17 +160,25 @@ func named(list []explanation.Terminating) string {
 	return strings.Join(names, ", ")
 }
 
-// whyPending says why a pod that fits may still be pending.
+// heldBack matches the messages of a scheduler whose policy keeps a pod from preempting.
+var heldBack = regexp.MustCompile(`Victims are protected by|preemption: backing off for`)
+
+// whyPending says why a pod that fits, or that could preempt, may still be pending.
 func whyPending(s *situation.Situation, r *Report) []string {
 	p := kube.PodOf(r.Pod)
-	if r.State != explanation.StateFits || p == nil || s.Cluster.Pod(p.Namespace, p.Name) != r.Pod {
+	if p == nil || s.Cluster.Pod(p.Namespace, p.Name) != r.Pod {
 		return nil
 	}
-	for _, c := range p.Status.Conditions {
-		if c.Type == v1.PodScheduled && c.Status == v1.ConditionFalse {
-			return []string{fmt.Sprintf("it is pending all the same: %s ago the scheduler said %q; either the cluster has changed since, and the pod waits for its next try, or something not looked at here holds it",
-				ago(s, c.LastTransitionTime), c.Message)}
-		}
+	_, c := podutil.GetPodCondition(&p.Status, v1.PodScheduled)
+	tried := c != nil && c.Status == v1.ConditionFalse
+	switch {
+	case r.State == explanation.StatePreempts && tried && heldBack.MatchString(c.Message):
+		return []string{fmt.Sprintf("its scheduler holds it back, and says %q; --scheduler-config applies that scheduler's policy, but not its back-off", c.Message)}
+	case r.State != explanation.StateFits:
+		return nil
+	case tried:
+		return []string{fmt.Sprintf("it is pending all the same: %s ago the scheduler said %q; either the cluster has changed since, and the pod waits for its next try, or something not looked at here holds it",
+			ago(s, c.LastTransitionTime), c.Message)}
 	}
 	return []string{"it is pending all the same: the scheduler may not have come to it yet"}
 }
