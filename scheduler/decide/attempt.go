@@ -85,7 +85,7 @@ func (a *attempt) plain() *upstream.Evaluator {
 // search leaves the decision to kube-scheduler.
 func (a *attempt) search() (*fwk.PostFilterResult, *fwk.Status) {
 	if a.guard == nil {
-		a.evictions.begin(a.pod, nil)
+		a.evictions.begin(a.pod.UID, nil)
 		return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 	}
 	a.guard = a.guard.again()

@@ -88,7 +88,7 @@ func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, p
 	case c.guard == nil:
 		c.reservation, _ = c.d.evictions.reserve(victims, false)
 	}
-	c.d.evictions.begin(preemptor, &round{node: c.want.Node, reservation: c.reservation})
+	c.d.evictions.begin(preemptor.UID, &round{pods: []*v1.Pod{preemptor}, node: c.want.Node, reservation: c.reservation})
 	c.agreed = true
 	return victims, violations, status
 }

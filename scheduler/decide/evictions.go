@@ -44,23 +44,15 @@ func (e *evictions) reserve(victims []*v1.Pod, respect bool) (*ledger.Reservatio
 	return e.ledger.Reserve(victims, respect)
 }
 
-// begin records the round, which may be nil, of a pod's next evictions.
-func (e *evictions) begin(pod *v1.Pod, r *round) {
+// begin records the round, which may be nil, of a preemptor's next evictions.
+func (e *evictions) begin(preemptor types.UID, r *round) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if r == nil || e.ledger == nil {
-		delete(e.latest, pod.UID)
+		delete(e.latest, preemptor)
 		return
 	}
-	r.pods = []*v1.Pod{pod}
-	e.latest[pod.UID] = r
-}
-
-// beginGroup records the round of a pod group.
-func (e *evictions) beginGroup(group types.UID, r *round) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.latest[group] = r
+	e.latest[preemptor] = r
 }
 
 // roundFor returns the round of a candidate. Victims that kube-scheduler chose without a guard

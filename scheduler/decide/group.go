@@ -61,7 +61,7 @@ func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInf
 	}
 	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
 	if status.IsSuccess() {
-		d.evictions.beginGroup(root.UID, r)
+		d.evictions.begin(root.UID, r)
 		return r.placement, status, hold{}
 	}
 	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {

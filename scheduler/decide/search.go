@@ -30,7 +30,7 @@ func (g *guard) search(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, s
 			return nil, fwk.AsStatus(err)
 		}
 		r.node = result.NominatedNodeName
-		g.d.evictions.begin(pod, r)
+		g.d.evictions.begin(pod.UID, r)
 	}
 	if result == nil && status.IsRejected() && len(g.held.rules) > 0 { // extenders left no node
 		reasons := append(g.note(g.held), g.vetoes...)

@@ -39,7 +39,7 @@ func (a *attempt) shadow() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decide()
 	intent := a.decision
 	a.guard, a.decision = nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
-	a.evictions.begin(a.pod, &round{intent: &intent})
+	a.evictions.begin(a.pod.UID, &round{pods: []*v1.Pod{a.pod}, intent: &intent})
 	return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 }
 
