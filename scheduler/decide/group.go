@@ -35,19 +35,26 @@ func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState
 		status = groupStatus(status)
 	case p.Shadow || p.Budgets == preemption.BudgetsAsUpstream && p.MinRunTime == 0 && p.NeverEvict == nil:
 		result, status = plain.PodGroupPostFilter(ctx, state, group, schedule)
+		if status.IsSuccess() {
+			d.groupMadeRoom(pods, result)
+		}
 	default:
 		result, status, held = d.preemptGroupGuarded(ctx, group, schedule)
 		status = groupStatus(status)
 	}
 	d.setHold(ctx, held, began, pods...)
-	if status.IsSuccess() && result != nil && len(held.rules) == 0 {
-		for _, pod := range pods {
-			if to := result.NominatingInfos[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}]; to != nil {
-				d.madeRoom(pod, to.NominatedNodeName)
-			}
+	return result, status
+}
+
+func (d *Decider) groupMadeRoom(pods []*v1.Pod, placement *fwk.PodGroupPostFilterResult) {
+	if placement == nil {
+		return
+	}
+	for _, pod := range pods {
+		if to := placement.NominatingInfos[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}]; to != nil {
+			d.madeRoom(pod, to.NominatedNodeName)
 		}
 	}
-	return result, status
 }
 
 func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status, hold) {
@@ -61,7 +68,10 @@ func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInf
 	}
 	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
 	if status.IsSuccess() {
-		d.evictions.begin(root.UID, r)
+		if r.candidate != nil { // otherwise the group only waits for earlier victims
+			d.evictions.begin(root.UID, r)
+			d.groupMadeRoom(r.pods, r.placement)
+		}
 		return r.placement, status, hold{}
 	}
 	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {
