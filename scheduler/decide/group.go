@@ -77,13 +77,30 @@ func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInf
 	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {
 		return nil, backingOff, held
 	}
-	if placement := g.placementToWaitOn(ctx, group, schedule); placement != nil && status.IsRejected() {
+	if !status.IsRejected() {
+		return nil, status, g.held
+	}
+	// kube-scheduler sets and clears a group's nominations only after a success.
+	if placement := g.placementToWaitOn(ctx, group, schedule); placement != nil {
 		g.held.keepRoom(g.now)
-		// kube-scheduler nominates a group only after a success.
 		young := refusal{g.reasons(hold{rules: sets.New(RuleMinRunTime)})}
 		return placement, fwk.NewStatus(fwk.Success, young.Error()), g.held
 	}
+	if nowhere := withoutNominations(group.GetUnscheduledPods()); len(nowhere.NominatingInfos) > 0 {
+		return nowhere, fwk.NewStatus(fwk.Success, status.Message()), g.held
+	}
 	return nil, status, g.held
+}
+
+// withoutNominations returns the placement that clears those that the pods have.
+func withoutNominations(pods []*v1.Pod) *fwk.PodGroupPostFilterResult {
+	cleared := map[types.NamespacedName]*fwk.NominatingInfo{}
+	for _, pod := range pods {
+		if pod.Status.NominatedNodeName != "" {
+			cleared[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}] = &fwk.NominatingInfo{NominatingMode: fwk.ModeOverride}
+		}
+	}
+	return &fwk.PodGroupPostFilterResult{NominatingInfos: cleared}
 }
 
 // groupStatus adds the prefix that DefaultPreemption does.

@@ -13,6 +13,7 @@ import (
 	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	featuregatetesting "k8s.io/component-base/featuregate/testing"
 	"k8s.io/kubernetes/pkg/features"
@@ -62,6 +63,27 @@ func TestGroupUnderAPolicy(t *testing.T) {
 	if deleted := c.gate.deletions(); len(deleted) > 0 {
 		t.Errorf("deleted instead of evicted: %v", deleted)
 	}
+}
+
+func TestGroupGivesUpTheRoomThatItKept(t *testing.T) {
+	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.GenericWorkload, true)
+	c := newCluster(t)
+	c.class("low", 100)
+	c.class("urgent", 1000)
+	for i := range 2 {
+		c.node(fmt.Sprint("node-", i), "2")
+		c.pod(fmt.Sprint("young-", i), fmt.Sprint("node-", i), "low", "young", "1", time.Now())
+	}
+	c.startSchedulerWith(strings.NewReplacer("# neverEvict", "neverEvict", "# minRunTime", "minRunTime"), "--feature-gates=GenericWorkload=true")
+	c.gang("gang", "urgent", 2, "2")
+	c.awaitPods("gang", 2, func(p *v1.Pod) bool { return p.Status.NominatedNodeName != "" })
+
+	_, err := c.CoreV1().Pods("default").Patch(t.Context(), "young-0", types.MergePatchType,
+		[]byte(`{"metadata": {"labels": {"example.com/never-evict": "true"}}}`), metav1.PatchOptions{})
+	c.fatal(err)
+	c.awaitPods("gang", 2, func(p *v1.Pod) bool { return p.Status.NominatedNodeName == "" })
+	c.pod("small", "", "low", "other", "1", time.Time{})
+	c.awaitPods("small", 1, bound)
 }
 
 func bound(p *v1.Pod) bool { return p.Spec.NodeName != "" }
