@@ -138,16 +138,27 @@ func (e *evictions) groupWaitsOn(handle fwk.Handle, group types.UID) *fwk.PodGro
 	return nil
 }
 
-// clears reports whether the snapshot still has a victim on a node to which a preemptor is still
-// nominated.
+// clears reports whether the snapshot still has a victim on a node that is still a preemptor's. A
+// pod that is resized has its node without a nomination.
 func (r *round) clears(handle fwk.Handle, name string) bool {
 	node, err := handle.SnapshotSharedLister().NodeInfos().Get(name)
-	if err != nil || r.reservation == nil {
+	if err != nil || !slices.ContainsFunc(node.GetPods(), r.evicts) {
 		return false
 	}
-	isVictim := func(p fwk.PodInfo) bool { return r.reservation.Evicts(p.GetPod().UID) }
 	isPreemptor := func(p fwk.PodInfo) bool {
 		return slices.ContainsFunc(r.pods, func(pod *v1.Pod) bool { return pod.UID == p.GetPod().UID })
 	}
-	return slices.ContainsFunc(node.GetPods(), isVictim) && slices.ContainsFunc(handle.NominatedPodsForNode(name), isPreemptor)
+	resized := func(pod *v1.Pod) bool { return pod.Spec.NodeName == name }
+	return slices.ContainsFunc(r.pods, resized) || slices.ContainsFunc(handle.NominatedPodsForNode(name), isPreemptor)
+}
+
+// evicts reports whether the round has evicted a pod, or is about to. Without a reservation it does
+// not know which victims a failure has spared.
+func (r *round) evicts(p fwk.PodInfo) bool {
+	uid := p.GetPod().UID
+	if r.reservation != nil {
+		return r.reservation.Evicts(uid)
+	}
+	return r.candidate != nil && r.stopped.Err() == nil &&
+		slices.ContainsFunc(r.candidate.Victims().Pods, func(victim *v1.Pod) bool { return victim.UID == uid })
 }

@@ -121,7 +121,7 @@ func (h *heldPods) count() (pods int, oldest time.Duration) {
 func (d *Decider) retry(ctx context.Context) {
 	reported := 0
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		d.evictions.prune(func(pod *v1.Pod) bool { return pod.Spec.NodeName == "" && d.waiting(pod) })
+		d.evictions.prune(d.waiting)
 		d.backoffs.prune(d.waiting)
 		due := map[string]*v1.Pod{}
 		for _, pod := range d.held.due(d.waiting, sync.OnceValue(d.evictions.ledger.Budgets)) {

@@ -129,7 +129,7 @@ func TestEvictionsLeaveTheSchedulingCycle(t *testing.T) {
 				s.features.EnableAsyncPreemption = true
 				switch path {
 				case "resize":
-					a.Spec.NodeName = "n1"
+					a = resized(a, "n1")
 				case "group":
 					s.features.EnableGenericWorkload = true
 				default:

@@ -83,7 +83,7 @@ func (b *policyBench) schedule(p *v1.Pod) (string, *fwk.Status) {
 	b.t.Helper()
 	b.fatal(b.pods.Add(p))
 	node, status, _ := b.postFilter(p)
-	if node != "" {
+	if node != "" && p.Spec.NodeName == "" {
 		b.nominated[node] = append(b.nominated[node], p)
 	}
 	return node, status
@@ -310,6 +310,29 @@ func TestResizeKeepsThePolicy(t *testing.T) {
 	}
 	b.fatal(b.pdbs.Update(pdb("web", 2, 1)))
 	b.wantEvicts(growing, "n1", "web-1")
+}
+
+// The reprieve would keep the terminating pod, which is the more important, and evict the other.
+func TestResizeWaitsForItsVictim(t *testing.T) {
+	for _, budgets := range []string{BudgetsAsUpstream, BudgetsRespected} {
+		s := setup{args: Args{Budgets: budgets, MinRunTime: "1h"}, nodes: []*v1.Node{node("n1", 4000)},
+			pods: []*v1.Pod{pod("young", "n1", 1, 2000, 1), pod("old", "n1", 5, 2000, 2)}}
+		s.pods[0].Status.StartTime.Time = time.Now()
+		b, growing := newPolicyBench(t, s), resized(urgent("growing"), "n1")
+		b.wantEvicts(growing, "n1", "old")
+		s.pods[0].Status.StartTime.Time = time.Now().Add(-2 * time.Hour)
+		time.Sleep(600 * time.Millisecond) // finished rounds are forgotten twice a second
+		if _, status := b.schedule(growing); status.Message() != "preemption: "+preemption.ReasonTerminating || b.requests() != "" {
+			t.Errorf("%s: %v, requests %q; want it to wait", budgets, status, b.requests())
+		}
+	}
+}
+
+// resized makes a pod wait on a node for its resize.
+func resized(p *v1.Pod, node string) *v1.Pod {
+	p.Spec.NodeName = node
+	p.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Status: v1.ConditionTrue, Reason: v1.PodReasonDeferred}}
+	return p
 }
 
 func TestAcceptAndOrders(t *testing.T) {
