@@ -35,6 +35,7 @@ type round struct {
 	// These are set by start.
 	d         *Decider
 	guard     *guard // nil: the executor's own eviction
+	backsOff  bool   // after a failure; without a policy it retries at once, as kube-scheduler does
 	candidate upstream.Candidate
 	preemptor upstream.ExecutorPreemptor
 	stopped   context.Context // ends at the first refusal or failure, which is its cause
@@ -48,6 +49,7 @@ func (r *round) start(d *Decider, g *guard, c upstream.Candidate, preemptor upst
 	r.d, r.candidate, r.preemptor = d, c, preemptor
 	r.pods = slices.Collect(maps.Values(preemptor.Pods()))
 	r.stopped, r.stop = context.WithCancelCause(context.Background())
+	r.backsOff = g != nil
 	if g != nil && g.protects() {
 		r.guard = g
 	}
@@ -139,7 +141,7 @@ func (r *round) asUpstream(ctx context.Context, victim *v1.Pod) (ledger.Outcome,
 }
 
 // fail ends the round at its first error. The executor then sends the preemptor straight back to a
-// decision on the same cached objects, so under a guard it has to back off.
+// decision on the same cached objects, so under a policy it has to back off.
 func (r *round) fail(ctx context.Context, err error) {
 	r.failed.Do(func() {
 		result, message := EvictionFailed, "an eviction failed."
@@ -147,7 +149,7 @@ func (r *round) fail(ctx context.Context, err error) {
 			result, message = EvictionRefused, "an eviction was refused: "+late.Error()
 		}
 		r.d.policy.Reports.eviction(result)
-		if r.guard != nil {
+		if r.backsOff {
 			r.d.backoffs.start(r.pods, afterRefusal, message)
 			klog.FromContext(ctx).Info("The preemptor backs off", "preemptor", klog.KObj(r.preemptor), "node", r.candidate.Name(), "result", result, "reason", err)
 		}

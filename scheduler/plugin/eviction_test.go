@@ -175,6 +175,28 @@ func TestEvictionsLeaveTheSchedulingCycle(t *testing.T) {
 	}
 }
 
+func TestBacksOffAfterAFailureUnderAnyPolicy(t *testing.T) {
+	for _, path := range []string{"library", "extender", "group"} {
+		s := crowded()
+		s.args, s.features.EnableAsyncPreemption = Args{Budgets: BudgetsExact}, true
+		if s.features.EnableGenericWorkload = path == "group"; path != "group" {
+			paths[path](&s)
+		}
+		b := newPolicyBench(t, s)
+		b.failAll("delete", "pods")
+		b.fatal(b.pods.Add(urgent("a")))
+		if path == "library" { // schedule's nomination would race with the executor's read of it
+			b.postFilter(urgent("a"))
+		} else {
+			b.attempt(path, urgent("a"))
+		}
+		b.wantActivated("a")
+		if message := b.attempt(path, urgent("a")).Message(); !strings.Contains(message, "backing off for 1s") {
+			t.Errorf("%s: %q, want a back-off", path, message)
+		}
+	}
+}
+
 // attempt schedules a pod alone, or on the path "group" as a gang.
 func (b *policyBench) attempt(path string, p *v1.Pod) *fwk.Status {
 	if path == "group" {
