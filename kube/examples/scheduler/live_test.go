@@ -147,6 +147,12 @@ func TestGangs(t *testing.T) {
 	w.add("broken", 3, false, true)
 	w.patch("broken-1", `{"status": {"conditions": [{"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler"}]}}`)
 	defer w.start()()
+	// Only the marked pods tell the scheduler of the broken gang, so they get a grace period.
+	controlplane.Await(t, time.Minute, "the whole gang to terminate", func() bool {
+		pods, err := w.api.CoreV1().Pods("default").List(t.Context(), metav1.ListOptions{})
+		w.check(pods, err)
+		return !slices.ContainsFunc(pods.Items, func(p v1.Pod) bool { return p.DeletionTimestamp == nil })
+	})
 	w.await(nil, nil)
 
 	w.add("old", 3, false, true)
