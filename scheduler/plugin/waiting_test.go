@@ -134,3 +134,24 @@ func TestGroupBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
 		}
 	}
 }
+
+// The terminating pod is another preemptor's victim, so the group has made no room that could be taken.
+func TestWaitingGroupHasMadeNoRoom(t *testing.T) {
+	s := crowded()
+	s.args, s.features.EnableGenericWorkload, s.pods = Args{NeverEvict: selecting("kept")}, true, s.pods[:1]
+	s.pods[0].DeletionTimestamp = new(metav1.Now())
+	s.pods[0].Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
+	b, member := newPolicyBench(t, s), urgent("a")
+	member.Status.NominatedNodeName = "n1"
+	if status := b.scheduleGang(member); !status.IsSuccess() || b.requests() != "" {
+		t.Fatalf("%v, requests %q; want it to wait", status, b.requests())
+	}
+
+	refill := pod("refill", "n1", 10, 1000, 1)
+	refill.Spec.SchedulerName = "other"
+	b.fatal(errors.Join(b.pods.Add(refill), b.client.Tracker().Add(refill)))
+	*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill}, s.nodes)
+	if status := b.scheduleGang(member); b.requests() != "delete refill" {
+		t.Errorf("%v, requests %q; want refill evicted without a back-off", status, b.requests())
+	}
+}
