@@ -106,7 +106,7 @@ func (r *Report) WriteTimeLine(w io.Writer) error {
 		if e.At != last {
 			at, last = e.At.String(), e.At
 		}
-		if _, err := fmt.Fprintf(w, "%*s  %-*s  %s\n", times, at, pods, as.pod(e.Pod), e.text(as)); err != nil {
+		if _, err := fmt.Fprintf(w, "%*s  %-*s  %s\n", times, at, pods, as.pod(e.Pod), oneLine(e.text(as))); err != nil {
 			return err
 		}
 	}
@@ -146,8 +146,11 @@ func (as naming) of(namespace, name string) string {
 	if !as.bare {
 		name = namespace + "/" + name
 	}
-	return strings.ReplaceAll(name, "\n", `\n`) // an event is one line
+	return oneLine(name)
 }
+
+// oneLine keeps a name or a reason from starting a line of its own.
+func oneLine(text string) string { return strings.ReplaceAll(text, "\n", `\n`) }
 
 func (as naming) pod(p *preemption.Pod) string { return as.of(p.Namespace, p.Name) }
 

@@ -69,7 +69,7 @@ func (r *Report) writePods(b *strings.Builder, as naming) {
 			p := &r.Pods[i]
 			state, first, waitedFor := p.State.String(), "-", "-"
 			if p.Node != "" && p.State != Pending {
-				state += " on " + p.Node
+				state += " on " + oneLine(p.Node)
 			}
 			if p.Placed {
 				first = p.First.String()
@@ -108,7 +108,7 @@ func (r *Report) writeReasons(ctx context.Context, b *strings.Builder, as naming
 		b.WriteString("\nstill pending:\n")
 	}
 	for _, reason := range order {
-		fmt.Fprintf(b, "  %s: %s\n", as.pods(reasons[reason]), reason)
+		fmt.Fprintf(b, "  %s: %s\n", as.pods(reasons[reason]), oneLine(reason))
 	}
 	return nil
 }
