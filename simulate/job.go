@@ -32,7 +32,7 @@ func (s *Simulation) syncJob(w *controller) error {
 		return s.failJob(w, "the Job fails: it exceeds its backoffLimit")
 	}
 	pods, _ := w.revision(false)
-	if w.missing = w.Replicas - w.failedIndexes - len(pods); w.missing < 0 {
+	if w.missing = w.Replicas - w.succeeded - w.failedIndexes - len(pods); w.missing < 0 {
 		return s.scale(w, false, w.Replicas, ReasonScaleDown)
 	}
 	slices.SortStableFunc(w.vacant, func(a, b *line) int { return step(b.last.counted) - step(a.last.counted) })

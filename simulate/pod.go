@@ -35,6 +35,7 @@ type history struct {
 	placed    bool          // a life of it was placed
 	first     time.Duration // when it was first placed
 	departed  bool
+	succeeded bool   // it departed because its Job finished
 	deleted   string // why a life of it was last deleted
 	evictions []Eviction
 	waitedFor []*preemption.Pod // victims, in the order of their evictions

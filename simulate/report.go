@@ -94,6 +94,8 @@ type PodReport struct {
 	Reason string // why it is pending, or why its workload does not replace it
 	// Bound says that it is pending although it is bound to Node; see [Hooks.Obstacle].
 	Bound bool
+	// Succeeded says that it departed from Node because its Job finished; see [JobPolicy].
+	Succeeded bool
 	// Deleted is the reason of the last Deleted event about it, "" if there is none.
 	Deleted  string
 	Workload *Workload // nil if it is no member of one
@@ -253,6 +255,8 @@ func (s *Simulation) reportOn(n *line) PodReport {
 		p.Waited += s.until() - n.since
 	}
 	switch {
+	case n.succeeded:
+		p.State, p.Succeeded = Departed, true
 	case n.departed:
 		p.State, p.Node = Departed, ""
 	case l.phase == phaseBound && l.obstacle != "":

@@ -63,6 +63,7 @@ type Simulation struct {
 	requests   []*request
 	refusals   []Refusal
 	serial     int
+	stage      int
 
 	events      []Event
 	preemptions []Preemption
@@ -149,9 +150,7 @@ func (s *Simulation) populate() error {
 	for _, p := range pending {
 		s.outside(0, p, presentFirst, func() error { return s.arrive(p) })
 	}
-	for _, p := range s.world.Pending {
-		s.outside(0, p, arrivalsThen, func() error { return s.arriveAdmitted(p) })
-	}
+	s.beginStage() // what controllers do about the start precedes the first cycle
 	for _, g := range s.world.Gangs {
 		for _, p := range g.Members {
 			s.outside(0, p, arrivalsThen, func() error { return s.arriveAdmitted(p) })
@@ -167,9 +166,6 @@ func (s *Simulation) populate() error {
 	if err := s.addDeletions(); err != nil {
 		return err
 	}
-	// What controllers do about the start precedes the first cycle.
-	s.reacting = true
-	s.agenda.add(&item{moment: momentOutside, priority: controllersLast, do: s.react})
 	return s.recount()
 }
 
@@ -246,6 +242,9 @@ func (s *Simulation) Until(ctx context.Context, at time.Duration) error {
 	for s.end == Cut {
 		next := s.agenda.peek()
 		if next == nil {
+			if s.advance() {
+				continue
+			}
 			s.settle()
 			return nil
 		}

@@ -68,6 +68,9 @@ func (r *Report) writePods(b *strings.Builder, as naming) {
 		for i := range r.Pods {
 			p := &r.Pods[i]
 			state, first, waitedFor := p.State.String(), "-", "-"
+			if p.Succeeded {
+				state = "succeeded"
+			}
 			if p.Node != "" && p.State != Pending {
 				state += " on " + oneLine(p.Node)
 			}

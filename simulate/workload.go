@@ -29,6 +29,9 @@ type Workload struct {
 	Ordered bool
 	Update  Update
 	Job     JobPolicy
+	// Stage delays the controller. Stage 0 begins at the start, and each further one when nothing
+	// is left to happen. Until then the workload neither changes nor replaces its pods.
+	Stage int
 }
 
 // A Member is a pod of a workload.
@@ -58,6 +61,9 @@ type JobPolicy struct {
 	Ignore, Fail bool
 	// AwaitTermination makes it react once a pod is gone, not when its deletion begins.
 	AwaitTermination bool
+	// Finishes lets its healthy pods succeed whenever nothing else is left to happen. With
+	// Required too, no later [Workload.Stage] begins unless all its pods have succeeded.
+	Finishes, Required bool
 }
 
 // A WorkloadReport is about a workload that failed or lacks pods at the end.
@@ -90,6 +96,7 @@ type controller struct {
 	notBefore     time.Duration
 	timer         *item // ends the back-off
 	failedIndexes int
+	succeeded     int
 	failure       string
 }
 
@@ -138,6 +145,10 @@ func (s *Simulation) addWorkloads() error {
 		if w.Update.Rescaled && w.oldReplicas > 0 && w.newReplicas == 0 {
 			w.oldReplicas = w.Replicas
 		}
+		if w.Stage > 0 { // what is reported if its stage never begins
+			w.missing = max(w.Replicas, len(w.Slots)) - w.newReplicas
+			w.refusal = "it waits for an earlier Job to finish"
+		}
 		if w.oldReplicas > 0 || w.newReplicas != w.Replicas || w.slotted() || w.Update.Rescaled {
 			s.notify(w)
 		}
@@ -152,7 +163,7 @@ func compareWorkloads(a, b *controller) int {
 
 // notify has the workload's controller, if there is one, look at it again.
 func (s *Simulation) notify(w *controller) {
-	if w != nil && !w.dirty {
+	if w != nil && !w.dirty && w.Stage <= s.stage {
 		w.dirty = true
 		s.dirty = append(s.dirty, w)
 	}

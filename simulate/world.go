@@ -23,6 +23,8 @@ type World struct {
 	Cluster *preemption.Cluster
 	// Pending pods are queued at the start too.
 	Pending []*preemption.Pod
+	// PendingStage delays Pending until that [Workload.Stage] begins.
+	PendingStage int
 	// Gangs are groups of pending pods that are scheduled together. Members that
 	// are evicted later and re-created wait for each other again: as many have to be
 	// placed as the gang is short of its minimum.
@@ -131,6 +133,9 @@ func (w *World) validate() error {
 	if w.Horizon < 0 {
 		fail("the horizon %v is before the start", w.Horizon)
 	}
+	if w.PendingStage < 0 {
+		fail("the stage %d of the pending pods is negative", w.PendingStage)
+	}
 	for i, p := range w.Pending {
 		if p == nil {
 			fail("pending pod %d of the list is nil", i)
@@ -167,7 +172,7 @@ func (w *World) validate() error {
 	for i, x := range w.Workloads {
 		if x == nil {
 			fail("workload %d of the list is nil", i)
-		} else if min(x.Replicas, x.Update.MaxSurge, x.Update.MaxUnavailable, x.Update.Partition, x.Job.Retries) < 0 {
+		} else if min(x.Replicas, x.Update.MaxSurge, x.Update.MaxUnavailable, x.Update.Partition, x.Job.Retries, x.Stage) < 0 {
 			fail("workload %s/%s has a negative number", x.Namespace, x.Owner)
 		}
 	}

@@ -1,0 +1,54 @@
+package simulate
+
+// advance is called when nothing is left to happen. It lets Jobs finish, or else begins the next
+// stage, and reports whether there was anything to do.
+func (s *Simulation) advance() bool {
+	var finishing []*life
+	last, blocked := s.world.PendingStage, false
+	for _, w := range s.workloads {
+		last = max(last, w.Stage)
+		if w.Stage > s.stage || !w.Job.Finishes {
+			continue
+		}
+		blocked = blocked || w.Job.Required && w.succeeded < w.Replicas
+		for _, l := range w.members {
+			if l.healthy {
+				finishing = append(finishing, l)
+			}
+		}
+	}
+	switch {
+	case len(finishing) > 0:
+		for _, l := range finishing {
+			s.outside(s.now, l.pod, departuresFirst, func() error { return s.succeed(l) })
+		}
+	case blocked || s.stage >= last:
+		return false
+	default:
+		s.stage++
+		s.beginStage()
+	}
+	return true
+}
+
+func (s *Simulation) succeed(l *life) error {
+	l.succeeded = true
+	l.workload.succeeded++
+	return s.depart(nameOf(l.original))
+}
+
+// beginStage lets the stage's pending pods arrive, and then its controllers act.
+func (s *Simulation) beginStage() {
+	if s.stage == s.world.PendingStage {
+		for _, p := range s.world.Pending {
+			s.outside(s.now, p, arrivalsThen, func() error { return s.arriveAdmitted(p) })
+		}
+	}
+	for _, w := range s.workloads {
+		if w.Stage == s.stage && (w.Stage > 0 || w.Job.Finishes) {
+			s.notify(w)
+		}
+	}
+	s.reacting = true
+	s.agenda.add(&item{at: s.now, moment: momentOutside, priority: controllersLast, do: s.react})
+}
