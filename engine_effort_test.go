@@ -2,6 +2,8 @@ package preemption
 
 import (
 	"testing"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 // searchStats decides by the engine and returns how much it looked at.
@@ -41,16 +43,16 @@ func TestEnginePrunesWorst(t *testing.T) {
 		if !ok {
 			continue
 		}
-		c, err := NewCluster(x.state(2000, 50))
+		c, err := NewCluster(x.state(size.Of(500, 2000), 50))
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, size := range worstSizes {
+		for _, asked := range worstSizes {
 			for range 10 {
-				searchStats(t, c, size.preemptor)
+				searchStats(t, c, asked.preemptor)
 			}
-			if _, _, evaluated := searchStats(t, c, size.preemptor); evaluated > ceiling {
-				t.Errorf("%s, %s: %d nodes evaluated, want at most %d", x.name, size.name, evaluated, ceiling)
+			if _, _, evaluated := searchStats(t, c, asked.preemptor); evaluated > ceiling {
+				t.Errorf("%s, %s: %d nodes evaluated, want at most %d", x.name, asked.name, evaluated, ceiling)
 			}
 		}
 	}

@@ -3,11 +3,10 @@ package preemption
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"sync"
 	"testing"
-	"time"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 // Whichever hook ends the context, at whichever call, few calls follow: at most those for one node
@@ -109,7 +108,7 @@ func TestFirstQueriesRace(t *testing.T) {
 			return r.Explain()
 		},
 	}
-	for round := range 10 {
+	for round := range size.Of(3, 10) {
 		budget, node := *s.DisruptionBudgets[round], *s.Nodes[round]
 		budget.Allowed = int32(round % 2)
 		for _, c := range []*Cluster{c, twin} {
@@ -136,28 +135,6 @@ func TestFirstQueriesRace(t *testing.T) {
 			if want := queries[i%len(queries)](twin); got[i] != want {
 				t.Fatalf("round %d, query %d: %s\nwant %s", round, i, got[i], want)
 			}
-		}
-	}
-}
-
-// A cluster's victim knows its start. A copy with other pods goes by those.
-func TestChangedVictimForgetsItsStart(t *testing.T) {
-	s := ClusterState{Nodes: []*Node{{Name: "n"}}, PodGroups: []*PodGroup{{Name: "g", DisruptionMode: DisruptAll}}}
-	for i, start := range []int64{30, 20, 10} {
-		s.Pods = append(s.Pods, &Pod{Name: fmt.Sprint(i), UID: fmt.Sprint(i), NodeName: "n", Group: "g", Start: time.Unix(start, 0)})
-	}
-	v := gpuCluster(t, s).victimsAt(0)[0]
-	for name, pods := range map[string][]*Pod{
-		"the same":   v.Pods,
-		"shortened":  v.Pods[:2],
-		"shifted":    v.Pods[1:2],
-		"others":     {s.Pods[0], s.Pods[0], s.Pods[1]},
-		"lengthened": append(slices.Clip(v.Pods), &Pod{Start: time.Unix(5, 0)}),
-	} {
-		changed := *v
-		changed.Pods = pods
-		if d := CompareImportance(&changed, &Victim{Kind: v.Kind, Pods: slices.Clone(pods)}); d != 0 {
-			t.Errorf("%s: CompareImportance with a new victim of these pods = %d, want 0", name, d)
 		}
 	}
 }

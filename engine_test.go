@@ -145,7 +145,7 @@ func TestBudgetsFindTheirPodsAmongMany(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(7, 7))
 	for _, release := range []Release{ReleaseNewest, Release136} {
-		s := workload{nodes: size.Of(12, 60), pods: 50}.state(1)
+		s := workload{nodes: size.Of(4, 60), pods: 50}.state(1)
 		s.Release = release
 		for i, p := range s.Pods {
 			p.Namespace = fmt.Sprint("ns-", r.IntN(2))
@@ -166,7 +166,7 @@ func TestBudgetsFindTheirPodsAmongMany(t *testing.T) {
 			{MatchExpressions: []Requirement{{"app", SelectorDoesNotExist, nil}}},
 			{MatchLabels: map[string]string{"app": "app-2"}, MatchExpressions: []Requirement{{"tier", SelectorNotIn, []string{"front"}}}},
 		}
-		for step := range size.Of(30, 60) {
+		for step := range size.Of(20, 60) {
 			b := &PodDisruptionBudget{Namespace: fmt.Sprint("ns-", r.IntN(3)), Name: fmt.Sprint(r.IntN(3)), Allowed: int32(r.IntN(2)), Selector: selectors[r.IntN(len(selectors))]}
 			if r.IntN(3) == 0 {
 				for range 20 {

@@ -36,16 +36,16 @@ func TestEngineTableAfterUpdates(t *testing.T) {
 			}
 		}
 	}
-	for seed := range uint64(size.Of(20, 100)) {
+	for seed := range uint64(size.Of(10, 100)) {
 		w := world.New(world.Seeded(seed, 11))
 		w.Extend = w.OneIn(3)
 		check(seed, w, w.State(preemption.Release(w.Choose(4))), 40)
 	}
 	for seed := range uint64(size.Of(1, 2)) { // several blocks, more priorities than levels
 		w := world.New(world.Seeded(seed, 12))
-		check(seed, w, w.ManyNodes(preemption.Release(w.Choose(4))), size.Of(5, 15))
+		check(seed, w, w.ManyNodes(preemption.Release(w.Choose(4))), size.Of(2, 15))
 	}
-	if least := size.Of(600, 3000); updates < least {
+	if least := size.Of(300, 3000); updates < least {
 		t.Errorf("%d updates, want at least %d", updates, least)
 	}
 }

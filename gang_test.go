@@ -26,7 +26,7 @@ import (
 func TestBestPlacementIsBest(t *testing.T) {
 	t.Parallel()
 	count := make(map[string]int)
-	fixture.ForGangs(t, size.Of(1200, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	fixture.ForGangs(t, size.Of(400, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		e := fixture.GangEvaluator(w)
 		r, err := e.PreemptGroup(context.Background(), c, g, preemption.BestPlacement{})
 		if err != nil {
@@ -57,7 +57,7 @@ func TestBestPlacementIsBest(t *testing.T) {
 	})
 	t.Log(count)
 	for _, kind := range []string{"preempt true", "preempt false", "fits true", "unhelpful true", "unhelpful false", "ineligible false", "waiting false"} {
-		if count[kind] < size.Of(10, 25) {
+		if count[kind] < size.Of(3, 25) {
 			t.Errorf("%d times %s, want more", count[kind], kind)
 		}
 	}
@@ -413,6 +413,9 @@ func TestGangCancelled(t *testing.T) {
 			}
 			failed, cut := 0, 0
 			for n := range 400 {
+				if !size.Full() && n > failed+20 && (cut > 0 || name == "heuristic") {
+					break // the later ends take longest, and add no kind of outcome
+				}
 				r, err := new(preemption.Evaluator).PreemptGroup(newEndAfter(n), c, gang, preemption.BestPlacement{})
 				switch {
 				case errors.Is(err, context.Canceled):

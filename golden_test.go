@@ -10,22 +10,23 @@ import (
 	"example.com/preemption/internal/testkit/golden"
 	"example.com/preemption/internal/testkit/replay"
 	"example.com/preemption/internal/testkit/scenario"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // TestGolden replays what real kube-scheduler releases answered, recorded in
 // testdata/golden or the folder that GOLDEN_DIR names: through the evaluator and
 // through the composable functions.
 func TestGolden(t *testing.T) {
-	dir := os.Getenv("GOLDEN_DIR")
+	dir, stride := os.Getenv("GOLDEN_DIR"), 1
 	if dir == "" {
-		dir = "testdata/golden"
+		dir, stride = "testdata/golden", size.Of(3, 1)
 	}
 	cases, err := golden.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	answers, mismatches := 0, 0
-	for i := range cases {
+	for i := 0; i < len(cases); i += stride {
 		c := &cases[i]
 		for release, want := range c.Want {
 			answers++

@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
@@ -14,7 +15,7 @@ import (
 // importance. They find what they find by the pods themselves, and run filters as often.
 func TestCompiledIsAsRead(t *testing.T) {
 	outcomes := map[preemption.Outcome]int{}
-	for seed := range uint64(400) {
+	for seed := range uint64(size.Of(80, 400)) {
 		w := world.New(world.Seeded(seed, 13))
 		w.Extend = w.OneIn(10)
 		c, err := preemption.NewCluster(w.State(preemption.Release(w.Choose(4))))
@@ -43,7 +44,7 @@ func TestCompiledIsAsRead(t *testing.T) {
 			w.Change(c)
 		}
 	}
-	if outcomes[preemption.OutcomePreempt] < 1000 {
+	if outcomes[preemption.OutcomePreempt] < size.Of(200, 1000) {
 		t.Errorf("few decisions preempt: %v", outcomes)
 	}
 }

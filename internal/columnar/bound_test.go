@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // What a search passes over is worse: it finds what evaluating every node by itself
@@ -21,7 +22,7 @@ func TestSearchPassesOverNothingBetter(t *testing.T) {
 		{best.Start},
 	}
 	cleared, nowhere := 0, 0
-	for seed := range uint64(300) {
+	for seed := range uint64(size.Of(80, 300)) {
 		r := rand.New(rand.NewPCG(seed, 6))
 		s := shape{
 			levels: 1 + r.IntN(5), sizes: 1 + r.IntN(10), starts: 1 + r.IntN(20), nodes: 1 + r.IntN(3*blockSize),
@@ -57,7 +58,7 @@ func TestSearchPassesOverNothingBetter(t *testing.T) {
 			}
 		}
 	}
-	if cleared < 300 || nowhere < 20 {
+	if cleared < size.Of(75, 300) || nowhere < size.Of(5, 20) {
 		t.Errorf("%d searches found a node and %d none, want some more", cleared, nowhere)
 	}
 	t.Logf("%d searches that found a node, %d none", cleared, nowhere)

@@ -6,11 +6,14 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 // Whatever a table keeps is checked: one wrong number anywhere is found, and so is one
 // block or one node too few.
 func TestCheckSeesWhatIsWrong(t *testing.T) {
+	size.FullOnly(t)
 	t.Parallel()
 	s := shape{levels: 3, sizes: 10, starts: 50, left: []int64{0, 2}, groups: true, held: true, nodes: blockSize + 9}
 	allocatable := make([][]int64, s.nodes)

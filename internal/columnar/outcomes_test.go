@@ -96,7 +96,7 @@ func smallestFirst(t *Table, node int, residents []int, dim int) (requests []int
 func TestOutcomesRuleOutNothingBetter(t *testing.T) {
 	t.Parallel()
 	found, cleared, violating := 0, 0, 0
-	for seed := range uint64(size.Of(120, 600)) {
+	for seed := range uint64(size.Of(48, 600)) {
 		r := rand.New(rand.NewPCG(seed, 22))
 		s := shape{
 			levels: 1 + r.IntN(3), sizes: 1 + r.IntN(30), starts: 1 + r.IntN(50), nodes: 1 + r.IntN(2*blockSize), times: 1 + r.IntN(5),
@@ -168,7 +168,7 @@ func TestOutcomesRuleOutNothingBetter(t *testing.T) {
 			}
 		}
 	}
-	if found < size.Of(1000, 5000) || cleared < size.Of(200, 1000) || violating < size.Of(40, 200) {
+	if found < size.Of(400, 5000) || cleared < size.Of(80, 1000) || violating < size.Of(16, 200) {
 		t.Errorf("%d outcomes found, %d searches that found a node, %d with violations, want more", found, cleared, violating)
 	}
 	t.Logf("%d outcomes, %d searches that found a node, %d with violations", found, cleared, violating)

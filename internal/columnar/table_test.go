@@ -200,7 +200,7 @@ func TestStartsBesideGroups(t *testing.T) {
 func TestRowsThatWaitDoNotMatter(t *testing.T) {
 	t.Parallel()
 	waited := 0
-	for seed := range uint64(size.Of(25, 150)) {
+	for seed := range uint64(size.Of(8, 150)) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		tab := New(3, r.IntN(2) == 0, byPriority)
 		tab.patience *= int(seed % 2)
@@ -270,7 +270,7 @@ func TestRowsThatWaitDoNotMatter(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
-	if waited < size.Of(166, 1000) {
+	if waited < size.Of(53, 1000) {
 		t.Errorf("rows waited in %d searches, want some more", waited)
 	}
 	t.Log(waited, "searches with rows that wait")

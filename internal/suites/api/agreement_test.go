@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestAllWaysAgree(t *testing.T) {
 	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
-	for seed := range uint64(300) {
+	for seed := range uint64(size.Of(100, 300)) {
 		w := world.New(world.Seeded(seed, 31))
 		c, err := preemption.NewCluster(w.State(preemption.Release(w.Choose(4))))
 		if err != nil {
@@ -35,7 +36,7 @@ func TestAllWaysAgree(t *testing.T) {
 		}
 	}
 	for _, o := range []preemption.Outcome{preemption.OutcomeFits, preemption.OutcomeIneligible, preemption.OutcomeUnhelpful, preemption.OutcomePreempt, preemption.OutcomeWaiting} {
-		if outcomes[o] < 10 {
+		if outcomes[o] < size.Of(3, 10) {
 			t.Errorf("%d answers are %v, want some more: %v", outcomes[o], o, outcomes)
 		}
 	}

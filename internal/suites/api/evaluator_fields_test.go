@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
@@ -136,7 +137,7 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 	}
 	seeds := uint64(2000)
 	if ignored {
-		seeds = 40
+		seeds = uint64(size.Of(6, 40))
 	}
 	for seed := range seeds {
 		w := world.New(world.Seeded(seed, 41))

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 // root is the folder of the library.
@@ -61,6 +63,7 @@ func layerOf(file string) int {
 // A file uses declarations of its own layer and of those below. The one exception is
 // that the cluster builds the engine and reports every change to it.
 func TestLayers(t *testing.T) {
+	size.FullOnly(t)
 	t.Chdir(root)
 	files, _ := sources(t)
 	for _, name := range files {
@@ -80,6 +83,7 @@ func TestLayers(t *testing.T) {
 // of another one, hides none of theirs, unless it is a method in the place of one of
 // the same signature.
 func TestNothingIsHidden(t *testing.T) {
+	size.FullOnly(t)
 	t.Chdir(root)
 	for _, folder := range []string{".", "internal/columnar", "internal/best", "internal/cover", "internal/victimset"} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))

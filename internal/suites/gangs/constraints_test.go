@@ -86,7 +86,7 @@ func TestShapesShareAVictim(t *testing.T) {
 func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 	t.Parallel()
 	preempted := 0
-	for seed := range uint64(size.Of(400, 3000)) {
+	for seed := range uint64(size.Of(120, 3000)) {
 		c, g := constrainedCase(t, rand.New(rand.NewPCG(seed, 1)))
 		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), c, g, nil)
 		if err != nil {
@@ -106,7 +106,7 @@ func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 			t.Fatalf("seed %d: the best placement has fewer members:\n%s", seed, best.Explain())
 		}
 	}
-	if preempted < 100 {
+	if preempted < size.Of(30, 100) {
 		t.Errorf("%d gangs preempt, want more", preempted)
 	}
 }

@@ -31,7 +31,7 @@ func TestGangsAgainstGangs(t *testing.T) {
 			solvable, optimal, missed := 0, 0, 0
 			for i, x := range cases {
 				g := x.gang()
-				skipped := i%size.Of(4, 1) > 0 || len(g.Members) == 1
+				skipped := i%size.Of(24, 1) > 0 || len(g.Members) == 1
 				if skipped || way.queues && len(x.Queues) == 0 || way.affinity && g.Within == "" {
 					continue
 				}
@@ -61,7 +61,7 @@ func TestGangsAgainstGangs(t *testing.T) {
 				}
 			}
 			t.Logf("%d of %d cases optimal, %d missed", optimal, solvable, missed)
-			if solvable < 30 || 100*optimal < way.percent*solvable || missed > way.missed {
+			if solvable < size.Of(5, 30) || 100*optimal < way.percent*solvable || missed > way.missed {
 				t.Errorf("want %d%% optimal, and at most %d missed", way.percent, way.missed)
 			}
 		})

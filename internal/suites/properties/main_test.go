@@ -17,7 +17,7 @@ const usual = 1000
 // of them than rapid's hundred.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	defaults := map[string]string{"rapid.checks": strconv.Itoa(size.Of(usual/5, usual)), "rapid.seed": "1"}
+	defaults := map[string]string{"rapid.checks": strconv.Itoa(size.Of(usual/20, usual)), "rapid.seed": "1"}
 	flag.Visit(func(f *flag.Flag) { delete(defaults, f.Name) })
 	for name, value := range defaults {
 		if err := flag.Set(name, value); err != nil {

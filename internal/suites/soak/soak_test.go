@@ -21,10 +21,11 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
-var events = flag.Int("events", 10_000, "how many events the cluster goes through")
+var events = flag.Int("events", size.Of(3_000, 10_000), "how many events the cluster goes through")
 
 const (
 	askers   = 3    // goroutines that ask questions at a time
@@ -64,7 +65,7 @@ func (s *soak) run(events int) {
 	var memory []uint64
 	done := 0
 	for done < events {
-		for next := done + interval; done < next; {
+		for next := done + min(interval, events); done < next; {
 			done += s.change()
 			s.ask()
 		}

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/simulate"
 )
 
-var cycleWorlds = flag.Int("cycle-worlds", 600, "how many worlds TestByPriorityAddsFewCycles simulates")
+var cycleWorlds = flag.Int("cycle-worlds", size.Of(200, 600), "how many worlds TestByPriorityAddsFewCycles simulates")
 
 // contended returns a small cluster that two tenants and the leaf "old" ask too much of. Every
 // victim is created again.

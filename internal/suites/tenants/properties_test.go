@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
 	hooks "example.com/preemption/internal/testkit/world"
 	"example.com/preemption/preemptiontest"
 	"pgregory.net/rapid"
@@ -45,7 +46,7 @@ func (k tally) count(home string, outcome preemption.Outcome, victims []*preempt
 func (k tally) check(t *testing.T) {
 	t.Log(k)
 	for _, kind := range []string{"preempt", "unhelpful", "fits", "foreign", "outside", "by priority", "group ends", "group shrinks"} {
-		if k[kind] < 3 && !t.Failed() {
+		if k[kind] < size.Of(1, 3) && !t.Failed() {
 			t.Errorf("too few decisions of the kind %q: %v", kind, k)
 		}
 	}
@@ -54,19 +55,19 @@ func (k tally) check(t *testing.T) {
 // A pod's plan is legal, has no victim to spare, is the best if it says so, is the same by Preempt
 // and by Examine, and leaves no victim able to strike back.
 func TestPods(t *testing.T) {
-	for _, size := range sizes {
-		t.Run(size.name, func(t *testing.T) {
+	for _, scale := range sizes {
+		t.Run(scale.name, func(t *testing.T) {
 			t.Parallel()
 			seen := tally{}
 			rapid.Check(t, func(t *rapid.T) {
-				w := newWorld(t, size.nodes, size.pods)
+				w := newWorld(t, scale.nodes, scale.pods)
 				c, e, p := w.cluster(), w.evaluator(), w.preemptor()
 				r := agree(w, &e, c, p)
 				seen.count(p.Queue, r.Outcome, r.Victims)
 				if err := preemptiontest.CheckResult(c, nil, p, r, preemptiontest.Settings{Evaluator: e, Most: bruteForcePods}); err != nil {
 					t.Fatalf("%v\n%v%s", err, w, describe(p))
 				}
-				if size.name == "small" {
+				if scale.name == "small" {
 					best := e
 					best.Victims = preemption.VictimsBest
 					if b := agree(w, &best, c, p); b.Outcome != r.Outcome || !b.Exact && b.Outcome != preemption.OutcomeFits {
@@ -115,13 +116,13 @@ func TestHooks(t *testing.T) {
 }
 
 func TestGangs(t *testing.T) {
-	for _, size := range sizes {
-		t.Run(size.name, func(t *testing.T) {
+	for _, scale := range sizes {
+		t.Run(scale.name, func(t *testing.T) {
 			t.Parallel()
 			seen := tally{}
 			rapid.Check(t, func(t *rapid.T) {
-				w := newWorld(t, size.nodes, size.pods)
-				c, e, g := w.cluster(), w.evaluator(), w.gang(size.members)
+				w := newWorld(t, scale.nodes, scale.pods)
+				c, e, g := w.cluster(), w.evaluator(), w.gang(scale.members)
 				placer := preemption.FirstNode(preemption.DefaultFilters()...)
 				for i, planner := range []preemption.Planner{preemption.BestPlacement{}, nil, preemption.GivenPlacement{Placer: placer}} {
 					r, err := e.PreemptGroup(context.Background(), c, g, planner)
@@ -130,7 +131,7 @@ func TestGangs(t *testing.T) {
 					}
 					seen.count(g.Members[0].Queue, r.Outcome, r.Victims)
 					err = preemptiontest.CheckGang(c, r, preemptiontest.Settings{Evaluator: e, Most: bruteForcePods})
-					if err != nil || i == 0 && size.name == "small" && !r.Exact {
+					if err != nil || i == 0 && scale.name == "small" && !r.Exact {
 						t.Fatalf("%T: exact %t: %v\n%v%+v\n%s%s", planner, r.Exact, err, w, *g, describe(g.Members...), r.Explain())
 					}
 					noPingPong(w, &e, c, r.Delete, r.Terminating, r.Assignments)

@@ -18,7 +18,7 @@ import (
 
 var first = flag.Uint64("first", 0, "the first seed, to go on where another run has ended")
 
-var decisions = flag.Int("decisions", size.Of(20_000, 100_000), "how many decisions the engine and its twin are compared on")
+var decisions = flag.Int("decisions", size.Of(6_000, 100_000), "how many decisions the engine and its twin are compared on")
 
 // TestEngineIsItsTwin holds the engine against the composable path on random
 // clusters of every release, with updates between the queries.
@@ -166,7 +166,7 @@ func checkResult(t failer, e *preemption.Evaluator, c *preemption.Cluster, p *pr
 	}
 }
 
-var wide = flag.Int("wide", size.Of(400, 2000), "how many decisions on clusters of several blocks the engine and its twin are compared on")
+var wide = flag.Int("wide", size.Of(48, 2000), "how many decisions on clusters of several blocks the engine and its twin are compared on")
 
 // TestEngineIsItsTwinOnManyNodes holds the engine against the composable path on
 // clusters that take several blocks of nodes, with few pods a node, so that
@@ -205,7 +205,7 @@ func holdManyAgainstTwin(t failer, w *world.World, count func(fast bool, outcome
 	}
 }
 
-var extremes = flag.Int("extremes", size.Of(500, 2000), "how many decisions on clusters at extremes the engine and its twin are compared on")
+var extremes = flag.Int("extremes", size.Of(200, 2000), "how many decisions on clusters at extremes the engine and its twin are compared on")
 
 // TestEngineIsItsTwinAtExtremes does so on clusters with few parameters, each at
 // an extreme.
@@ -241,7 +241,7 @@ func TestMain(m *testing.M) {
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "rapid.checks" })
 	if !given {
-		if err := flag.Set("rapid.checks", fmt.Sprint(size.Of(200, 1000))); err != nil {
+		if err := flag.Set("rapid.checks", fmt.Sprint(size.Of(100, 1000))); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-var hard = flag.Int("hard", size.Of(8, 16), "how many decisions are made on nodes whose best victims are hard to find")
+var hard = flag.Int("hard", size.Of(4, 16), "how many decisions are made on nodes whose best victims are hard to find")
 
 // Where a search for the best victims reaches its bound, Preempt and Examine decide
 // the same all the same: whoever asks, whatever was asked before, and however many

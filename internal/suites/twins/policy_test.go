@@ -98,4 +98,5 @@ func TestTenantsAreTheirTwins(t *testing.T) {
 		holdAgainstTwin(seeded{t, seed}, w, tally.count)
 	}
 	t.Logf("%d decisions: %v", tally.decisions, tally.outcomes)
+	tally.want(t, tally.outcomes["preempt"], 0.2, "preempt")
 }

@@ -9,12 +9,14 @@ import (
 
 	"example.com/preemption/internal/testkit/golden"
 	"example.com/preemption/internal/testkit/replay"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // TestCampaignGoesOn stops a campaign in the middle of a record: started again,
 // it does what is missing, and its records are those of a campaign that was not
 // stopped.
 func TestCampaignGoesOn(t *testing.T) {
+	size.FullOnly(t)
 	dir := t.TempDir()
 	whole := Campaign{Release: release, Judge: ours, Seed: 3, Shards: 3, Cases: 30, Out: filepath.Join(dir, "whole"), Log: &bytes.Buffer{}}
 	if _, err := whole.Run(); err != nil {
@@ -76,6 +78,7 @@ func TestCampaignCases(t *testing.T) {
 // TestCampaignMain holds the library against a judge that overlooks budgets: the
 // mismatches are recorded, shown, and the exit code says so.
 func TestCampaignMain(t *testing.T) {
+	size.FullOnly(t)
 	out := filepath.Join(t.TempDir(), "out")
 	blind := func(c golden.Case) (golden.Answer, error) {
 		c.PDBs = nil
@@ -105,6 +108,7 @@ func TestCampaignMain(t *testing.T) {
 // TestReached checks that generated cases reach every rule, filter and kind of
 // answer that the summary has a row for, in one release or another.
 func TestReached(t *testing.T) {
+	size.FullOnly(t)
 	out := filepath.Join(t.TempDir(), "out")
 	var shards []Shard
 	for _, r := range []string{golden.Release136, golden.Release137, golden.Release138} {

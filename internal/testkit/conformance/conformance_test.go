@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/size"
 )
 
 const release = golden.Release137
@@ -87,6 +88,7 @@ func TestUnspecified(t *testing.T) {
 // TestUnspecifiedRecorded checks that no recorded case has an answer that is
 // said to be open.
 func TestUnspecifiedRecorded(t *testing.T) {
+	size.FullOnly(t)
 	cases, err := golden.ReadDir("../../../testdata/golden")
 	if err != nil {
 		t.Fatal(err)

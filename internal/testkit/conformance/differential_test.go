@@ -9,6 +9,7 @@ import (
 	"example.com/preemption/internal/testkit/golden"
 	"example.com/preemption/internal/testkit/replay"
 	"example.com/preemption/internal/testkit/scenario"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // ours is a judge that answers as the library does.
@@ -85,6 +86,7 @@ func TestReport(t *testing.T) {
 // TestScenario writes cases of all families as scenarios, which must read back
 // as the same cases.
 func TestScenario(t *testing.T) {
+	size.FullOnly(t)
 	for c := range generate.Cases(release, 600) {
 		if len(c.Gang) > 0 || len(c.Namespaces) > 0 { // those are reported as golden cases
 			continue

@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/testkit/generate"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // TestCoverage counts the features in 2,000 cases, taken from all families in
 // turn. None may be rare, or the differential test would not try it often
 // enough.
 func TestCoverage(t *testing.T) {
+	size.FullOnly(t)
 	const total, floor = 2000, 20
 	counts := map[string]int{}
 	families := generate.Families()

@@ -10,6 +10,7 @@ import (
 	"example.com/preemption/internal/testkit/conformance"
 	"example.com/preemption/internal/testkit/generate"
 	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/size"
 )
 
 // cases returns n cases of each family.
@@ -24,6 +25,7 @@ func cases(n int) []golden.Case {
 }
 
 func TestDeterministic(t *testing.T) {
+	size.FullOnly(t)
 	first, second := cases(50), cases(50)
 	for i := range first {
 		if !reflect.DeepEqual(first[i], second[i]) {
@@ -45,6 +47,7 @@ func TestDeterministic(t *testing.T) {
 // TestStable fails when a seed no longer stands for the case that it stood
 // for. That is allowed, but seeds noted elsewhere then lose their meaning.
 func TestStable(t *testing.T) {
+	size.FullOnly(t)
 	h := fnv.New64a()
 	for _, c := range cases(20) {
 		h.Write(encode(t, c))
@@ -57,6 +60,7 @@ func TestStable(t *testing.T) {
 
 // TestWellFormed checks what every reader of cases relies on.
 func TestWellFormed(t *testing.T) {
+	size.FullOnly(t)
 	for _, c := range cases(60) {
 		back, err := golden.Read(bytes.NewReader(encode(t, c)))
 		if err != nil {
@@ -96,6 +100,7 @@ func TestWellFormed(t *testing.T) {
 // TestSpecified checks that the families of a release leave nothing open in
 // it. 1.36 has no groups, which the judge treats as single pods.
 func TestSpecified(t *testing.T) {
+	size.FullOnly(t)
 	for _, release := range []string{golden.Release136, golden.Release137, golden.Release138} {
 		for _, family := range generate.FamiliesOf(release) {
 			for seed := range uint64(30) {

@@ -7,9 +7,11 @@ import (
 
 	"example.com/preemption/internal/testkit/generate"
 	"example.com/preemption/internal/testkit/golden"
+	"example.com/preemption/internal/testkit/size"
 )
 
 func TestShrink(t *testing.T) {
+	size.FullOnly(t)
 	tests := []struct {
 		name   string
 		family string

@@ -3,6 +3,8 @@ package golden
 import (
 	"strings"
 	"testing"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 func TestDiff(t *testing.T) {
@@ -82,6 +84,7 @@ func TestDiff(t *testing.T) {
 // those of the other releases: it must be right for itself, and a difference
 // must show whichever of two answers is the wanted one.
 func TestDiffOfRecorded(t *testing.T) {
+	size.FullOnly(t)
 	cases, err := ReadDir(recorded)
 	if err != nil {
 		t.Fatal(err)

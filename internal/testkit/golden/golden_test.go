@@ -9,6 +9,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"example.com/preemption/internal/testkit/size"
 )
 
 const recorded = "../../../testdata/golden"
@@ -17,6 +19,7 @@ const recorded = "../../../testdata/golden"
 // that is lost, invented or rounded shows. Bytes cannot be compared throughout,
 // as some files order the keys of an object differently.
 func TestRoundTrip(t *testing.T) {
+	size.FullOnly(t)
 	paths, err := Files(recorded)
 	if err != nil {
 		t.Fatal(err)

@@ -8,11 +8,12 @@ import (
 	"example.com/preemption/internal/testkit/conformance"
 	"example.com/preemption/internal/testkit/golden"
 	"example.com/preemption/internal/testkit/population"
+	"example.com/preemption/internal/testkit/size"
 )
 
 var (
-	nodes     = flag.Int("nodes", 1000, "how many `nodes` the clusters have")
-	decisions = flag.Int("decisions", 30, "how many `decisions` are made in each")
+	nodes     = flag.Int("nodes", size.Of(200, 1000), "how many `nodes` the clusters have")
+	decisions = flag.Int("decisions", size.Of(20, 30), "how many `decisions` are made in each")
 )
 
 // TestEngine holds the engine against the slow path in clusters that are like
@@ -27,6 +28,7 @@ func TestEngine(t *testing.T) {
 
 // TestMix holds the clusters against what is known of the traces.
 func TestMix(t *testing.T) {
+	size.FullOnly(t)
 	for _, kind := range population.Kinds() {
 		t.Run(kind.Name, func(t *testing.T) {
 			c := population.New(kind, 300, 7)

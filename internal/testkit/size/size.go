@@ -2,7 +2,10 @@
 // environment variable FULL_TESTS is set, as it is in CI.
 package size
 
-import "os"
+import (
+	"os"
+	"testing"
+)
 
 // Full reports whether tests run their full counts.
 func Full() bool { return os.Getenv("FULL_TESTS") != "" }
@@ -13,4 +16,13 @@ func Of(quick, full int) int {
 		return full
 	}
 	return quick
+}
+
+// FullOnly skips a test unless FULL_TESTS is set. It is for slow tests of test support and of the
+// source's layout.
+func FullOnly(t *testing.T) {
+	t.Helper()
+	if !Full() {
+		t.Skip("runs with FULL_TESTS=1")
+	}
 }

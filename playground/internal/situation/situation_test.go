@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/testkit/scenario"
+	"example.com/preemption/internal/testkit/size"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
@@ -166,7 +167,7 @@ func TestPresets(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", s.Title, err)
 		}
-		if testing.Short() || i%3 != 0 {
+		if testing.Short() || i%size.Of(10, 3) != 0 {
 			continue // each build costs a second
 		}
 		folder := t.TempDir()
