@@ -15,10 +15,12 @@ import (
 // Answers that released versions printed lose nothing when today's types read and write them.
 func TestSavedAnswers(t *testing.T) {
 	t.Run("0e043fd", reopenAll)
-	t.Run("703e857", func(t *testing.T) {
-		reopenAll(t)
-		t.Run("state-queue", reopen[explanation.List])
-	})
+	for _, version := range []string{"703e857", "09f59b0"} {
+		t.Run(version, func(t *testing.T) {
+			reopenAll(t)
+			t.Run("state-queue", reopen[explanation.List])
+		})
+	}
 }
 
 func reopenAll(t *testing.T) {
