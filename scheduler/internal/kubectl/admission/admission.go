@@ -10,7 +10,8 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
-	nodev1 "k8s.io/api/node/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"example.com/preemption"
@@ -109,17 +110,16 @@ func (a *admission) runtimeClass() error {
 		}
 		return nil
 	}
-	i := slices.IndexFunc(a.contents.RuntimeClasses, func(c *nodev1.RuntimeClass) bool { return c.Name == *name })
+	class := dump.Find(a.contents.RuntimeClasses, "", *name)
 	switch {
-	case i < 0 && len(a.contents.RuntimeClasses) == 0 && !a.contents.Live:
+	case class == nil && len(a.contents.RuntimeClasses) == 0 && !a.contents.Live:
 		a.missing("RuntimeClasses", fmt.Sprintf("the overhead and the scheduling of %s were not applied", *name))
 		return nil
-	case i < 0:
+	case class == nil:
 		return field.NotFound(spec.Child("runtimeClassName"), *name)
 	}
-	class := a.contents.RuntimeClasses[i]
 	if class.Overhead != nil {
-		if len(a.pod.Spec.Overhead) > 0 && !sameAmounts(a.pod.Spec.Overhead, class.Overhead.PodFixed) {
+		if len(a.pod.Spec.Overhead) > 0 && !equality.Semantic.DeepEqual(a.pod.Spec.Overhead, class.Overhead.PodFixed) {
 			return field.Forbidden(spec.Child("overhead"), "it differs from that of RuntimeClass "+*name)
 		}
 		a.pod.Spec.Overhead = class.Overhead.PodFixed.DeepCopy()
@@ -132,18 +132,6 @@ func (a *admission) runtimeClass() error {
 	}
 	a.tolerate(class.Scheduling.Tolerations)
 	return nil
-}
-
-func sameAmounts(a, b v1.ResourceList) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for name, x := range a {
-		if y, ok := b[name]; !ok || x.Cmp(y) != 0 {
-			return false
-		}
-	}
-	return true
 }
 
 // selectNodes adds labels to the pod's node selector.
@@ -185,39 +173,25 @@ func (a *admission) namespace() error {
 		a.missing("Namespaces", "the Pod Security level, node selector and tolerations of the new pod's namespace were not applied")
 		return nil
 	}
-	i := slices.IndexFunc(all, func(n *v1.Namespace) bool { return n.Name == a.pod.Namespace })
-	if i < 0 {
+	ns := dump.Find(all, "", a.pod.Namespace)
+	if ns == nil {
 		a.note("there is no namespace %s yet: what it may say about nodes was not applied", a.pod.Namespace)
 		return nil
 	}
-	ns := all[i]
 	for _, key := range []string{nodeSelectorAnnotation, openShiftAnnotation} {
 		text := ns.Annotations[key]
 		if text == "" {
 			continue
 		}
-		labels, err := parseLabels(text)
+		selector, err := labels.ConvertSelectorToLabelsMap(text)
 		if err != nil {
 			a.note("namespace %s: annotation %s: %v: it was not applied", ns.Name, key, err)
 			continue
 		}
-		if err := a.selectNodes(labels, "namespace "+ns.Name); err != nil {
+		if err := a.selectNodes(selector, "namespace "+ns.Name); err != nil {
 			return err
 		}
 		a.note("the node selector of namespace %s was applied: %s", ns.Name, text)
 	}
 	return a.namespaceTolerations(ns)
-}
-
-// parseLabels reads "a=b,c=d".
-func parseLabels(text string) (map[string]string, error) {
-	labels := make(map[string]string)
-	for _, part := range strings.Split(text, ",") {
-		key, value, ok := strings.Cut(strings.TrimSpace(part), "=")
-		if !ok || key == "" {
-			return nil, fmt.Errorf("%q is no list of labels", text)
-		}
-		labels[strings.TrimSpace(key)] = strings.TrimSpace(value)
-	}
-	return labels, nil
 }

@@ -2,37 +2,25 @@ package admission
 
 import (
 	"encoding/json"
+	"slices"
 
 	v1 "k8s.io/api/core/v1"
 )
 
-// seconds is how long pods stay on a node that went away, unless they say
-// otherwise.
-const seconds = 300
-
-// tolerations adds what every pod gets by default: to stay for a while on a node
+// tolerations adds what every pod gets by default: to stay for five minutes on a node
 // that is not ready or not reachable.
 func (a *admission) tolerations() error {
 	for _, key := range []string{v1.TaintNodeNotReady, v1.TaintNodeUnreachable} {
-		if a.tolerates(key) {
-			continue
+		covers := func(t v1.Toleration) bool {
+			return (t.Key == key || t.Key == "") && (t.Effect == v1.TaintEffectNoExecute || t.Effect == "")
 		}
-		s := int64(seconds)
-		a.pod.Spec.Tolerations = append(a.pod.Spec.Tolerations, v1.Toleration{
-			Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: &s,
-		})
+		if !slices.ContainsFunc(a.pod.Spec.Tolerations, covers) {
+			a.pod.Spec.Tolerations = append(a.pod.Spec.Tolerations, v1.Toleration{
+				Key: key, Operator: "Exists", Effect: v1.TaintEffectNoExecute, TolerationSeconds: new(int64(300)),
+			})
+		}
 	}
 	return nil
-}
-
-// tolerates reports whether the pod says something about the taint already.
-func (a *admission) tolerates(key string) bool {
-	for _, t := range a.pod.Spec.Tolerations {
-		if (t.Key == key || t.Key == "") && (t.Effect == v1.TaintEffectNoExecute || t.Effect == "") {
-			return true
-		}
-	}
-	return false
 }
 
 // namespaceTolerations applies a namespace's default tolerations.

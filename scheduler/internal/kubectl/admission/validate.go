@@ -15,7 +15,11 @@ import (
 
 // validateRequests refuses the mistakes in resources that would otherwise change an answer silently.
 func (a *admission) validateRequests() error {
-	return a.eachContainer(func(c *v1.Container, at *field.Path) error {
+	for i, c := range slices.Concat(a.pod.Spec.InitContainers, a.pod.Spec.Containers) {
+		at := field.NewPath("spec", "initContainers").Index(i)
+		if n := len(a.pod.Spec.InitContainers); i >= n {
+			at = field.NewPath("spec", "containers").Index(i - n)
+		}
 		for _, name := range slices.Sorted(maps.Keys(c.Resources.Requests)) {
 			path, request := at.Child("resources", "requests").Key(string(name)), c.Resources.Requests[name]
 			standard := name == v1.ResourceCPU || name == v1.ResourceMemory || name == v1.ResourceEphemeralStorage
@@ -23,11 +27,11 @@ func (a *admission) validateRequests() error {
 				return field.Invalid(path, string(name), "want cpu, memory, ephemeral-storage, hugepages-SIZE or a name such as example.com/gpu")
 			}
 			if limit, limited := c.Resources.Limits[name]; limited && request.Cmp(limit) > 0 {
-				return invalid(path, request, "must not exceed the limit of %s", &limit)
+				return field.Invalid(path, request.String(), "must not exceed the limit of "+limit.String())
 			}
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // schedulingField matches the paths of the fields that decide where a pod runs.

@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -80,7 +81,8 @@ var budgetChecks = []check{
 			}
 			byWorkload(pods, func(workload string, pods []*v1.Pod) {
 				list := objects(a.budgets[pods[0]], budgetName)
-				found(fmt.Sprintf("%s of %s under several budgets: %s", plural(len(pods), "pod"), workload, names(list)),
+				found(fmt.Sprintf("%s of %s under several budgets: %s", plural(len(pods), "pod"), workload,
+					strings.Join(list, ", ")),
 					append(objects(pods, pod), objects(a.budgets[pods[0]], budget)...)...)
 			})
 		},

@@ -102,7 +102,7 @@ func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*R
 	if node := situation.PinnedTo(pod); node != "" && x.Outcome != preemption.OutcomeFits {
 		e.Reason, e.Message = rejectedByKubelet(x, node), "" // no scheduler sees it
 	}
-	e.Victims = victims(s, x)
+	e.Victims = victimsOf(s, x.Victims, violations(x))
 	e.FitNodes = []string{}
 	for _, n := range x.FitNodes {
 		e.FitNodes = append(e.FitNodes, n.Name)

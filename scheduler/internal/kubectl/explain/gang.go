@@ -10,6 +10,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
@@ -24,13 +25,8 @@ type Gang struct {
 
 // GangOf returns the gang of the pod, nil if it belongs to none.
 func GangOf(s *situation.Situation, pod *preemption.Pod) (*Gang, error) {
-	if pod.Group == "" {
-		return nil, nil
-	}
-	for _, g := range s.Contents.Cluster.PodGroups {
-		if g.Namespace == pod.Namespace && g.Name == pod.Group {
-			return gangOf(s, g)
-		}
+	if g := dump.Find(s.Contents.Cluster.PodGroups, pod.Namespace, pod.Group); g != nil && pod.Group != "" {
+		return gangOf(s, g)
 	}
 	return nil, nil
 }

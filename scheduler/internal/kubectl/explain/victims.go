@@ -11,11 +11,6 @@ import (
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
-// victims describes the pods to evict, in their order.
-func victims(s *situation.Situation, x *preemption.Examination) []explanation.Victim {
-	return victimsOf(s, x.Victims, violations(x))
-}
-
 // overdrawn tells which budgets a victim overdraws.
 type overdrawn map[*preemption.Victim]map[*preemption.PodDisruptionBudget]bool
 

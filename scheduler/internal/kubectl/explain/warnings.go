@@ -50,9 +50,8 @@ func warningsOnVictims(s *situation.Situation, victims []explanation.Victim) []s
 func warnOfVictims(s *situation.Situation, victims []explanation.Victim, warn func(string, ...any)) {
 	for _, v := range victims {
 		name := v.Namespace + "/" + v.Name
-		object := podOf(s, v.Namespace, v.Name)
-		switch {
-		case object != nil && IsMirror(object):
+		switch p := s.Cluster.Pod(v.Namespace, v.Name); {
+		case p != nil && IsMirror(kube.PodOf(p)):
 			warn("victim %s is a static pod: only its mirror pod is deleted, so evicting it frees nothing", name)
 		case v.Terminating:
 			warn("victim %s is already terminating", name)
@@ -72,13 +71,6 @@ func warnOfVictims(s *situation.Situation, victims []explanation.Victim, warn fu
 func IsMirror(p *v1.Pod) bool {
 	_, mirror := p.Annotations[v1.MirrorPodAnnotationKey]
 	return mirror
-}
-
-func podOf(s *situation.Situation, namespace, name string) *v1.Pod {
-	if p := s.Cluster.Pod(namespace, name); p != nil {
-		return kube.PodOf(p)
-	}
-	return nil
 }
 
 func warnOfBudgets(victims []explanation.Victim, warn func(string, ...any)) {

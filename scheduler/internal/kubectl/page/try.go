@@ -97,7 +97,7 @@ func try(ctx context.Context, s *situation.Situation, pod *preemption.Pod, text 
 	}
 	changed := *s
 	changed.Cluster, changed.Notes = s.Cluster.Clone(), slices.Clone(s.Notes)
-	if pod, err = changed.Apply(change, pod); err != nil {
+	if pod, err = changed.ApplyAll([]situation.Change{change}, pod); err != nil {
 		return nil
 	}
 	r, err := changed.EvaluatorFor(pod).Preempt(ctx, changed.Cluster, pod)

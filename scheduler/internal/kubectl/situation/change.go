@@ -97,23 +97,14 @@ func prefixed(what string, kinds ...string) (string, bool) {
 
 func (c Change) String() string { return c.text }
 
-// Apply makes the change and returns the pod as it is then.
-func (s *Situation) Apply(c Change, pod *preemption.Pod) (*preemption.Pod, error) {
-	if c.apply == nil {
-		return pod, nil
-	}
-	pod, err := c.apply(s, pod)
-	if err != nil {
-		return nil, fmt.Errorf("%q: %w", c.text, err)
-	}
-	return pod, nil
-}
-
-// ApplyAll makes the changes in order.
+// ApplyAll makes the changes in order, and returns the pod as it is then.
 func (s *Situation) ApplyAll(changes []Change, pod *preemption.Pod) (_ *preemption.Pod, err error) {
 	for _, c := range changes {
-		if pod, err = s.Apply(c, pod); err != nil {
-			return nil, err
+		if c.apply == nil {
+			continue
+		}
+		if pod, err = c.apply(s, pod); err != nil {
+			return nil, fmt.Errorf("%q: %w", c.text, err)
 		}
 	}
 	return pod, nil

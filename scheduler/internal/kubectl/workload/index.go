@@ -34,6 +34,7 @@ var (
 type Index struct {
 	situation *situation.Situation
 	objects   map[Key]metav1.Object
+	workloads map[Key]*dump.Workload // of the objects
 	pods      map[Key][]*preemption.Pod
 	keys      []Key // of the workloads with pods, in the order of the input
 	// partial marks workloads with pods that take no part, which must not be created again.
@@ -47,11 +48,11 @@ func NewIndex(s *situation.Situation) *Index {
 	x := &Index{situation: s, objects: map[Key]metav1.Object{}, pods: map[Key][]*preemption.Pod{}, partial: map[Key]bool{}}
 	x.failures, x.invalid = map[Key]failure{}, map[Key]string{}
 	c := s.Contents
-	addObjects(x, "Deployment", c.Deployments)
-	addObjects(x, "ReplicaSet", c.ReplicaSets)
-	addObjects(x, "StatefulSet", c.StatefulSets)
-	addObjects(x, "DaemonSet", c.DaemonSets)
-	addObjects(x, "Job", c.Jobs)
+	x.workloads = map[Key]*dump.Workload{}
+	for _, w := range c.Workloads() {
+		key := keyOf(w.Namespace, w.Kind, w.Name)
+		x.objects[key], x.workloads[key] = w.Object, w
+	}
 	for _, p := range s.Cluster.State().Pods {
 		switch key := x.KeyOf(p); {
 		case key.Kind == "Pod":
@@ -75,12 +76,6 @@ func NewIndex(s *situation.Situation) *Index {
 
 func keyOf(namespace, kind, name string) Key {
 	return Key{namespace, preemption.Owner{Kind: kind, Name: name}}
-}
-
-func addObjects[P metav1.Object](x *Index, kind string, list []P) {
-	for _, o := range list {
-		x.objects[keyOf(o.GetNamespace(), kind, o.GetName())] = o
-	}
 }
 
 // KeyOf returns the pod's workload. A pod without a controller is its own, of kind Pod.
@@ -142,13 +137,4 @@ func (x *Index) PinnedTo(p *preemption.Pod) string {
 }
 
 // stored returns the workload as the cluster has it, or nil.
-func (x *Index) stored(key Key) *dump.Workload {
-	if !x.Has(key) {
-		return nil
-	}
-	version := "apps/v1"
-	if key.Kind == "Job" {
-		version = "batch/v1"
-	}
-	return dump.WorkloadOf(version, key.Kind, x.objects[key])
-}
+func (x *Index) stored(key Key) *dump.Workload { return x.workloads[key] }
