@@ -6,6 +6,8 @@ type Consequences struct {
 	Workloads        []WorkloadOutcome `json:"workloads,omitempty"`
 	BrokenBudgets    []BrokenBudget    `json:"brokenBudgets,omitempty"`
 	BlockedEvictions []BlockedEviction `json:"blockedEvictions,omitempty"`
+	// Unchanged names the manifest's workloads that exist and stay as they are, as "Kind namespace/name".
+	Unchanged []string `json:"unchanged,omitempty"`
 }
 
 // A WorkloadOutcome counts the pods of a workload. A pod and its replacements count once.

@@ -29,32 +29,32 @@ func (r *Refusal) Error() string { return fmt.Sprintf("Pod %s would be refused: 
 
 func (r *Refusal) Unwrap() error { return r.Reason }
 
-// Admit returns the pod as it would be stored, and notes on what was done and what
+// Admit returns the pod as it would be stored. It notes what was done and what
 // could not be, as the contents do not have the objects that decide it. A pod that
 // the API server has seen is as it is.
-func Admit(p *v1.Pod, c *dump.Contents, release preemption.Release) (*v1.Pod, []string, error) {
+func Admit(p *v1.Pod, c *dump.Contents, release preemption.Release, note Noter) (*v1.Pod, error) {
 	if dump.Stored(p) {
-		return p, nil, nil
+		return p, nil
 	}
 	if err := c.Require(needs(p)...); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	a := &admission{pod: p.DeepCopy(), contents: c, release: release}
+	a := &admission{pod: p.DeepCopy(), contents: c, release: release, note: note}
 	for _, step := range []func() error{
 		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.resourceDefaults, a.labelKeys, a.limits,
 		a.validateRequests, a.validateSpec,
 	} {
 		if err := step(); err != nil {
-			return nil, nil, &Refusal{p.Namespace + "/" + p.Name, err}
+			return nil, &Refusal{p.Namespace + "/" + p.Name, err}
 		}
 	}
-	return a.pod, a.notes, nil
+	return a.pod, nil
 }
 
 // Replacement admits the copy of a stored pod. Its PriorityClass and its namespace's
 // LimitRanges may have changed since the pod was created.
 func Replacement(p *v1.Pod, c *dump.Contents) (*v1.Pod, error) {
-	a := &admission{pod: p.DeepCopy(), contents: c}
+	a := &admission{pod: p.DeepCopy(), contents: c, note: func(string, ...any) {}}
 	if name := p.Spec.PriorityClassName; name != "" && len(c.Cluster.PriorityClasses) > 0 && !strings.HasPrefix(name, "system-") {
 		class := dump.Find(c.Cluster.PriorityClasses, "", name)
 		if class == nil {
@@ -69,17 +69,16 @@ type admission struct {
 	pod      *v1.Pod
 	contents *dump.Contents
 	release  preemption.Release
-	notes    []string
+	note     Noter
 }
 
-func (a *admission) note(format string, args ...any) {
-	a.notes = append(a.notes, fmt.Sprintf(format, args...))
-}
+// A Noter takes a warning, as fmt.Sprintf does.
+type Noter func(format string, args ...any)
 
 // missing notes that a kind decides something about the pod and is not there.
 func (a *admission) missing(kind, meaning string) {
 	if !a.contents.Live {
-		a.note("no %s in the input: %s", kind, meaning)
+		a.note("no "+kind+" in the input: %s", meaning)
 	}
 }
 

@@ -55,7 +55,12 @@ type commandCase struct {
 	want                          string
 }
 
-func runCases(t *testing.T, cases []commandCase) {
+func runCases(t *testing.T, cases []commandCase) { checkCases(t, cases, true) }
+
+// runSilentCases takes each pattern for what must not be printed.
+func runSilentCases(t *testing.T, cases []commandCase) { checkCases(t, cases, false) }
+
+func checkCases(t *testing.T, cases []commandCase, printed bool) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			args := strings.Split(c.args, "  ")
@@ -66,8 +71,8 @@ func runCases(t *testing.T, cases []commandCase) {
 				args = append(args, "--pod-file", "-")
 			}
 			code, stdout, stderr := run([]byte(c.manifest), args...)
-			if code != c.code || !regexp.MustCompile("(?s)"+c.want).MatchString(stdout+stderr) {
-				t.Errorf("exit code %d, want %d and %q in:\n%s%s", code, c.code, c.want, stdout, stderr)
+			if code != c.code || regexp.MustCompile("(?s)"+c.want).MatchString(stdout+stderr) != printed {
+				t.Errorf("exit code %d, want %d and %q (%t) in:\n%s%s", code, c.code, c.want, printed, stdout, stderr)
 			}
 		})
 	}
@@ -171,7 +176,9 @@ func TestWhoFromEventsAlone(t *testing.T) {
 }
 
 func TestControlCharactersAreEscaped(t *testing.T) {
-	input := strings.NewReplacer("name: db-0,", `name: "db\e[2J\u009b\r\nFORGED",`, "name: db,", `name: "\a\nFORGED",`).Replace(fullNodes) + podDoc("p", "Job", "", 9, 4, "")
+	input := strings.NewReplacer("name: db-0,", `name: "db\e[2J\u009b\r\nFORGED",`, "name: db,", `name: "\a\nFORGED",`,
+		"name: a1,", `name: "a1\nFORGED",`, `nodeName: "a1"`, `nodeName: "a1\nFORGED"`).Replace(fullNodes) +
+		podDoc("p", "Job", "", 9, 4, "")
 	for _, args := range []string{"explain p --steps", "explain p -o json", "explain p -o name", "explain --all-pending", "simulate --steps -o wide", "capacity --priority 9 --requests cpu=4"} {
 		_, stdout, stderr := run([]byte(input), append(strings.Fields(args), "-f", "-")...)
 		if all := stdout + stderr; strings.ContainsAny(all, "\x1b\u009b\r\a") || strings.Contains(all, "\nFORGED") || !strings.Contains(all, "FORGED") {

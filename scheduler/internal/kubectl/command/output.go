@@ -157,7 +157,7 @@ func (o *source) text(s *situation.Situation) *text.Printer {
 		Width: width(o.Out),
 	}
 	if s != nil {
-		p.Now = s.Now
+		p.Now, p.Kinds = s.Now, s.Kinds
 	}
 	return p
 }

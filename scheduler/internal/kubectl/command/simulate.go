@@ -80,6 +80,9 @@ func (o *simulateOptions) run(ctx context.Context) error {
 		return err
 	}
 	o.policy.apply(s)
+	if o.namespace() != "" {
+		s.Note("-n does not narrow the answer, which covers all namespaces; explain --all-pending -n shows one")
+	}
 	plan, err := o.plan(s, cs, o.defaultNamespace())
 	if err != nil {
 		return err

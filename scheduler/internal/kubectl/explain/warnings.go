@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 func warnings(s *situation.Situation, r *Report) []string {
 	e, x := &r.Explanation, r.Examination
 	list := warningsOnVictims(s, e.Victims)
-	warn := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+	warn := func(format string, args ...any) { list = append(list, s.Phrase(format, args...)) }
 	if e.LongestGracePeriodSeconds > 0 && e.State != explanation.StateFitsOnceGone {
 		warn("the node stays busy for up to %s, the longest grace period of its victims",
 			duration.HumanDuration(time.Duration(e.LongestGracePeriodSeconds)*time.Second))
@@ -39,7 +38,7 @@ func warnings(s *situation.Situation, r *Report) []string {
 // warningsOnVictims says what it means that these pods go, whoever it is for.
 func warningsOnVictims(s *situation.Situation, victims []explanation.Victim) []string {
 	var list []string
-	warn := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+	warn := func(format string, args ...any) { list = append(list, s.Phrase(format, args...)) }
 	warnOfVictims(s, victims, warn)
 	warnOfBudgets(victims, warn)
 	warnOfOwners(victims, warn)

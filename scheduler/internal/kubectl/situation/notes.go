@@ -92,9 +92,19 @@ func (s *Situation) NotesOn(pod *preemption.Pod) []string {
 
 // Note adds a warning, once.
 func (s *Situation) Note(format string, args ...any) {
-	if note := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, note) {
+	note := s.Phrase(format, args...)
+	if !slices.Contains(s.Notes, note) {
 		s.Notes = append(s.Notes, note)
 	}
+}
+
+// Phrase formats a warning, and remembers the format as its kind.
+func (s *Situation) Phrase(format string, args ...any) string {
+	text := fmt.Sprintf(format, args...)
+	if format != "%s" {
+		s.Kinds[text] = format
+	}
+	return text
 }
 
 // Ignored says which of a pod's needs the input is not enough for.

@@ -37,6 +37,8 @@ type Situation struct {
 	Now time.Time
 	// Notes are what has to be known about the input.
 	Notes []string
+	// Kinds has the same value for warnings that differ only in their names and numbers.
+	Kinds map[string]string
 
 	// Drained and Failed are the nodes that changes have marked so.
 	Drained, Failed map[string]bool
@@ -84,7 +86,7 @@ func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, 
 		Contents: c, State: state, Manifest: manifest, Config: config, Scheduler: v1.DefaultSchedulerName, Now: Now(c),
 		Evaluator: preemption.Evaluator{Parallelism: runtime.GOMAXPROCS(0)},
 		Classes:   kube.NewPriorityClasses(c.Cluster.PriorityClasses),
-		Drained:   map[string]bool{}, Failed: map[string]bool{}, Progress: func(string) {},
+		Drained:   map[string]bool{}, Failed: map[string]bool{}, Progress: func(string) {}, Kinds: map[string]string{},
 		objects: c.Plugins, planned: map[types.NamespacedName]*v1.PersistentVolumeClaim{},
 	}
 	if s.gate, err = admission.NewGate(c, release); err != nil {
@@ -258,12 +260,9 @@ func NotThere(kind, namespace, name string, elsewhere []string) error {
 // pending one, as the API server would store it. What was done to it, and what
 // could not be, is added to the notes.
 func (s *Situation) Add(p *v1.Pod) (*preemption.Pod, error) {
-	admitted, notes, err := admission.Admit(p, s.Contents, s.State.Release)
+	admitted, err := admission.Admit(p, s.Contents, s.State.Release, s.Note)
 	if err != nil {
 		return nil, err
-	}
-	for _, note := range notes {
-		s.Note("%s", note)
 	}
 	return s.convert(admitted)
 }

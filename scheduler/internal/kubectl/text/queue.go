@@ -51,6 +51,7 @@ func (p *Printer) Queue(list *explain.Listed) error {
 	}
 	w.paragraph("", Sum(list), bold)
 	p.down(w, list.Workloads)
+	p.unchanged(w, list.Unchanged)
 	if n := len(list.OtherVictims); n > 0 {
 		var names []string
 		for _, v := range list.OtherVictims {

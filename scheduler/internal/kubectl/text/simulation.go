@@ -29,6 +29,7 @@ func (p *Printer) Simulation(ctx context.Context, x *explain.Played) error {
 	w := p.writer()
 	w.paragraph("", totals(x), bold)
 	p.down(w, x.Workloads)
+	p.unchanged(w, x.Unchanged)
 	w.paragraph("", "Simulation: "+x.Report.Ending()+"."+reconciled(x), plain)
 	p.workloads(w, x.Workloads)
 	p.problems(w, x.Consequences, mostWorkloads, func(x explanation.WorkloadOutcome) bool { return x.Reason != "" })
@@ -76,6 +77,17 @@ func (p *Printer) down(w *writer, all []explanation.WorkloadOutcome) {
 	}
 	if len(names) > 0 {
 		w.fit(terminal.Line("All replicas are down at once: " + listing(names, p.limit(len(names), 5)) + "."))
+	}
+}
+
+func (p *Printer) unchanged(w *writer, names []string) {
+	switch {
+	case len(names) == 1:
+		w.paragraph("", names[0]+" is unchanged.", plain)
+	case len(names) > 1 && p.Wide:
+		w.paragraph("", fmt.Sprintf("%d workloads are unchanged: %s.", len(names), strings.Join(names, ", ")), plain)
+	case len(names) > 1:
+		w.paragraph("", fmt.Sprintf("%d workloads are unchanged.", len(names)), plain)
 	}
 }
 

@@ -27,6 +27,8 @@ type Printer struct {
 	Width int
 	// Now is when ages are counted from.
 	Now time.Time
+	// Kinds maps warnings to their kinds, by which they are folded.
+	Kinds map[string]string
 }
 
 func (p *Printer) writer() *writer {
@@ -269,8 +271,20 @@ func (p *Printer) warnings(w *writer, list []string) {
 		return
 	}
 	w.section("Warnings")
+	const mostOfAKind = 2
+	alike := map[string][]string{}
 	for _, line := range list {
-		w.paragraph("  - ", line, yellow)
+		if kind := p.Kinds[line]; kind != "" && !p.Wide {
+			alike[kind] = append(alike[kind], line)
+		}
+	}
+	for _, line := range list {
+		switch all := alike[p.Kinds[line]]; {
+		case len(all) <= mostOfAKind:
+			w.paragraph("  - ", line, yellow)
+		case line == all[0]:
+			w.paragraph("  - ", fmt.Sprintf("%s (%d more like this: -o wide)", line, len(all)-1), yellow)
+		}
 	}
 }
 

@@ -23,7 +23,9 @@ type Plan struct {
 	// Applied are the manifest's workloads, Pods its bare pods.
 	Applied []*Applied
 	Pods    []*preemption.Pod
-	claimed map[Key]bool // existing workloads that Applied stands for
+	// Unchanged names the manifest's workloads that stay as they are.
+	Unchanged []string
+	claimed   map[Key]bool // existing workloads that Applied stands for
 }
 
 // An Applied workload comes from the manifest.
@@ -251,7 +253,13 @@ func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
 			changes = append(changes, fmt.Sprintf("wanted on %d nodes instead of %d", len(w.Slots), len(before)))
 		}
 	}
-	p.situation.Note("%s exists and is %s, as by kubectl apply; --replicas N asks about N more pods", t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"))
+	if len(changes) == 0 {
+		p.Unchanged = append(p.Unchanged, t.of.String())
+	}
+	if len(changes) > 0 || len(p.situation.Manifest.Workloads) == 1 {
+		p.situation.Note("%s exists and is %s, as by kubectl apply; --replicas N asks about N more pods",
+			t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"))
+	}
 }
 
 // applyRole adds the pods that one role of a custom workload lacks.
