@@ -6,13 +6,13 @@ package admission
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/klog/v2"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -32,17 +32,17 @@ func (r *Refusal) Unwrap() error { return r.Reason }
 // Admit returns the pod as it would be stored. It notes what was done and what
 // could not be, as the contents do not have the objects that decide it. A pod that
 // the API server has seen is as it is.
-func Admit(p *v1.Pod, c *dump.Contents, release preemption.Release, note Noter) (*v1.Pod, error) {
+func Admit(p *v1.Pod, c *dump.Contents, r preemption.Release, earlier *dump.Precedent, note Noter) (*v1.Pod, error) {
 	if dump.Stored(p) {
 		return p, nil
 	}
 	if err := c.Require(needs(p)...); err != nil {
 		return nil, err
 	}
-	a := &admission{pod: p.DeepCopy(), contents: c, release: release, note: note}
+	a := &admission{pod: p.DeepCopy(), contents: c, release: r, earlier: earlier, note: note}
 	for _, step := range []func() error{
-		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.resourceDefaults, a.labelKeys, a.limits,
-		a.validateRequests, a.validateSpec,
+		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.resourceDefaults, a.labelKeys,
+		a.webhooks, a.limits, a.validateRequests, a.validateSpec,
 	} {
 		if err := step(); err != nil {
 			return nil, &Refusal{p.Namespace + "/" + p.Name, err}
@@ -69,6 +69,7 @@ type admission struct {
 	pod      *v1.Pod
 	contents *dump.Contents
 	release  preemption.Release
+	earlier  *dump.Precedent // or nil
 	note     Noter
 }
 
@@ -97,6 +98,14 @@ func (a *admission) priority() error {
 	}
 	return field.Forbidden(field.NewPath("spec", "priority"), fmt.Sprintf(
 		"%d is given without a class, and the priority is computed to be %d: name a priorityClassName instead (or use --what-if priority=%d)", *given, p.Priority, *given))
+}
+
+// webhooks are not called, but the pod's precedent shows what they do.
+func (a *admission) webhooks() error {
+	if Repeat(a.pod, a.earlier, a.contents) {
+		a.note("new pods get what admission added to pod %s, such as sidecars or requests", klog.KObj(a.earlier.Pod))
+	}
+	return nil
 }
 
 // runtimeClass applies the class's overhead, node selector and tolerations.
@@ -150,7 +159,7 @@ func (a *admission) selectNodes(labels map[string]string, by string) error {
 // tolerate adds the tolerations that the pod does not have.
 func (a *admission) tolerate(list []v1.Toleration) {
 	for _, t := range list {
-		if !slices.ContainsFunc(a.pod.Spec.Tolerations, func(own v1.Toleration) bool { return own.MatchToleration(&t) }) {
+		if !Has(a.pod.Spec.Tolerations, t) {
 			a.pod.Spec.Tolerations = append(a.pod.Spec.Tolerations, t)
 		}
 	}

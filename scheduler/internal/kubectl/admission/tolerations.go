@@ -38,3 +38,8 @@ func (a *admission) namespaceTolerations(ns *v1.Namespace) error {
 	a.note("the default tolerations of namespace %s were applied", ns.Name)
 	return nil
 }
+
+// Has reports whether the list has the toleration.
+func Has(list []v1.Toleration, t v1.Toleration) bool {
+	return slices.ContainsFunc(list, func(own v1.Toleration) bool { return own.MatchToleration(&t) })
+}

@@ -169,7 +169,7 @@ func (o *capacityOptions) requesting(s *situation.Situation) (*preemption.Pod, e
 			s.Note("Pod Security was not checked: namespace %s enforces %s, and --pod-file checks a pod against that", ns.Name, level)
 		}
 	}
-	pod, err := s.Add(p)
+	pod, err := s.Add(p, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +183,9 @@ func (o *capacityOptions) requesting(s *situation.Situation) (*preemption.Pod, e
 		if err != nil {
 			return nil, fmt.Errorf("--requests: %w", err)
 		}
-		pod = situation.Requesting(pod, name, amount)
+		if pod, err = s.Requesting(pod, name, amount); err != nil {
+			return nil, err
+		}
 	}
 	resources := &kube.PodOf(pod).Spec.Containers[0].Resources
 	resources.Limits = resources.Requests

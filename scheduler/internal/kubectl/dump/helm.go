@@ -38,11 +38,16 @@ func (m *Manifest) deleteOldHooks(c *Contents) {
 		isOld := func(kind, namespace, name string) bool {
 			return kind == w.Kind && namespace == w.Namespace && name == w.Name
 		}
-		c.Jobs = slices.DeleteFunc(c.Jobs, func(j *batchv1.Job) bool { return isOld("Job", j.Namespace, j.Name) })
-		c.Cluster.Pods = slices.DeleteFunc(c.Cluster.Pods, func(p *v1.Pod) bool {
+		isOwned := func(p *v1.Pod) bool {
 			owner := metav1.GetControllerOfNoCopy(p)
 			return isOld("Pod", p.Namespace, p.Name) || owner != nil && isOld(owner.Kind, p.Namespace, owner.Name)
-		})
+		}
+		job, i := Find(c.Jobs, w.Namespace, w.Name), slices.IndexFunc(c.Cluster.Pods, isOwned)
+		if job != nil && i >= 0 {
+			w.Replaced = NewPrecedent(&job.Spec.Template, c.Cluster.Pods[i])
+		}
+		c.Jobs = slices.DeleteFunc(c.Jobs, func(j *batchv1.Job) bool { return isOld("Job", j.Namespace, j.Name) })
+		c.Cluster.Pods = slices.DeleteFunc(c.Cluster.Pods, isOwned)
 		if len(c.Jobs)+len(c.Cluster.Pods) == before {
 			continue
 		}

@@ -1,10 +1,12 @@
 package dump
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
+	quota "k8s.io/apiserver/pkg/quota/v1"
 )
 
 // UsesVolumeClaims reports whether the pod depends on PersistentVolumeClaims.
@@ -13,18 +15,18 @@ func UsesVolumeClaims(p *v1.PodSpec) bool {
 }
 
 // UsesExtendedResources reports whether the pod asks for what a DeviceClass may provide.
-func UsesExtendedResources(p *v1.PodSpec) bool {
-	extended := func(c v1.Container) bool {
-		for _, list := range []v1.ResourceList{c.Resources.Requests, c.Resources.Limits} {
-			for name := range list {
-				if strings.Contains(string(name), "/") {
-					return true
-				}
+func UsesExtendedResources(p *v1.PodSpec) bool { return len(DeviceTolerations(p)) > 0 }
+
+// DeviceTolerations returns what the admission plugin ExtendedResourceToleration adds, where it runs.
+func DeviceTolerations(p *v1.PodSpec) (list []v1.Toleration) {
+	for _, c := range slices.Concat(p.InitContainers, p.Containers) {
+		for _, name := range slices.Sorted(maps.Keys(quota.Add(c.Resources.Requests, c.Resources.Limits))) {
+			if strings.Contains(string(name), "/") {
+				list = append(list, v1.Toleration{Key: string(name), Operator: "Exists", Effect: "NoSchedule"})
 			}
 		}
-		return false
 	}
-	return slices.ContainsFunc(p.Containers, extended) || slices.ContainsFunc(p.InitContainers, extended)
+	return list
 }
 
 // SelectsNamespaces reports whether the pod's required affinity depends on namespace labels.

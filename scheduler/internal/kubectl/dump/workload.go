@@ -30,6 +30,8 @@ type Workload struct {
 	Scaled bool
 	// NameLabel is the label by which the pods of a custom workload name it, if any.
 	NameLabel string
+	// Replaced is a pod of the earlier run of a hook, or nil.
+	Replaced *Precedent
 
 	json []byte
 	// templateFrom names the Deployment whose template a Rollout uses.
@@ -41,6 +43,30 @@ type Template struct {
 	Role     string // tells the templates of one workload apart
 	Pod      *v1.PodTemplateSpec
 	Replicas int
+}
+
+// A Precedent is a pod of the cluster with the template that it was made from. What differs between
+// them is the work of admission.
+type Precedent struct {
+	Template *v1.PodTemplateSpec
+	Pod      *v1.Pod
+}
+
+// NewPrecedent returns nil if the pod cannot be made from the template, since it lacks a container.
+func NewPrecedent(t *v1.PodTemplateSpec, p *v1.Pod) *Precedent {
+	within := func(some, all []v1.Container) bool {
+		return !slices.ContainsFunc(some, func(c v1.Container) bool { return ContainerIndex(all, c.Name) < 0 })
+	}
+	if len(t.Spec.Containers) == 0 || !within(t.Spec.Containers, p.Spec.Containers) ||
+		!within(t.Spec.InitContainers, p.Spec.InitContainers) {
+		return nil
+	}
+	return &Precedent{t, p}
+}
+
+// ContainerIndex returns the index of the container of that name, or -1.
+func ContainerIndex(list []v1.Container, name string) int {
+	return slices.IndexFunc(list, func(c v1.Container) bool { return c.Name == name })
 }
 
 func (w *Workload) String() string { return w.Kind + " " + fullName(w.Namespace, w.Name) }

@@ -130,7 +130,7 @@ func (c *cluster) compareAdmission(t *testing.T) {
 		contents := &dump.Contents{Namespace: namespace}
 		c.check(contents.Read(strings.NewReader(strings.Join(append(settings, manifest), "\n---\n")), "manifest"))
 		release, _ := situation.Rules(c.Version)
-		got, err := admission.Admit(contents.Cluster.Pods[0], contents, release, t.Logf)
+		got, err := admission.Admit(contents.Cluster.Pods[0], contents, release, nil, t.Logf)
 		c.check(err)
 		if diff := gocmp.Diff(want.Spec, got.Spec); diff != "" {
 			t.Errorf("%s (-API server +ours):\n%s", spec, diff)

@@ -170,14 +170,14 @@ func resourceChange(name, value string) (applier, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(_ *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
-		return Requesting(pod, name, amount), nil
+	return func(s *Situation, pod *preemption.Pod) (*preemption.Pod, error) {
+		return s.Requesting(pod, name, amount)
 	}, nil
 }
 
 // Requesting returns the pod with another total request, in its object too: scores,
 // quotas and devices go by that.
-func Requesting(pod *preemption.Pod, name string, amount int64) *preemption.Pod {
+func (s *Situation) Requesting(pod *preemption.Pod, name string, amount int64) (*preemption.Pod, error) {
 	changed, object, key := *pod, kube.PodOf(pod).DeepCopy(), v1.ResourceName(name)
 	changed.Requests, changed.Object = preemption.Resources{}, object
 	maps.Copy(changed.Requests, pod.Requests)
@@ -198,7 +198,12 @@ func Requesting(pod *preemption.Pod, name string, amount int64) *preemption.Pod 
 			total = &resource.Quantity{} // the first container has it all
 		}
 	}
-	return &changed
+	s.tolerateDevices(object)
+	converted, err := s.convert(&v1.Pod{ObjectMeta: object.ObjectMeta, Spec: v1.PodSpec{Tolerations: spec.Tolerations}})
+	if err == nil {
+		changed.Tolerations = converted.Tolerations
+	}
+	return &changed, err
 }
 
 // ParseAmount reads how much of a resource is requested.

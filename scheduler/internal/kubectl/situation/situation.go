@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -50,6 +51,7 @@ type Situation struct {
 	volumes                         map[string]*v1.PersistentVolume
 	gate                            *admission.Gate
 	created                         *preemption.Pod
+	deviceWitness                   func() *v1.Pod
 	devicesKnown, selectsNamespaces bool
 
 	// aside are pending pods that share their name with one on a node. They are not
@@ -88,6 +90,7 @@ func New(c *dump.Contents, release preemption.Release, manifest *dump.Manifest, 
 		Classes:   kube.NewPriorityClasses(c.Cluster.PriorityClasses),
 		Drained:   map[string]bool{}, Failed: map[string]bool{}, Progress: func(string) {}, Kinds: map[string]string{},
 		objects: c.Plugins, planned: map[types.NamespacedName]*v1.PersistentVolumeClaim{},
+		deviceWitness: sync.OnceValue(func() *v1.Pod { return deviceWitness(c) }),
 	}
 	if s.gate, err = admission.NewGate(c, release); err != nil {
 		return nil, err
@@ -258,11 +261,14 @@ func NotThere(kind, namespace, name string, elsewhere []string) error {
 
 // Add converts a pod that does not exist yet, or is to take the place of a
 // pending one, as the API server would store it. What was done to it, and what
-// could not be, is added to the notes.
-func (s *Situation) Add(p *v1.Pod) (*preemption.Pod, error) {
-	admitted, err := admission.Admit(p, s.Contents, s.State.Release, s.Note)
+// could not be, is added to the notes. The precedent may be nil.
+func (s *Situation) Add(p *v1.Pod, earlier *dump.Precedent) (*preemption.Pod, error) {
+	admitted, err := admission.Admit(p, s.Contents, s.State.Release, earlier, s.Note)
 	if err != nil {
 		return nil, err
+	}
+	if !dump.Stored(p) {
+		s.tolerateDevices(admitted)
 	}
 	return s.convert(admitted)
 }

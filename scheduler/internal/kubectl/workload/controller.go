@@ -81,7 +81,7 @@ func (x *Index) existing(key Key) *simulate.Workload {
 	if x.partial[key] || stored.Object.GetDeletionTimestamp() != nil || len(stored.Templates[0].Pod.Spec.Containers) == 0 {
 		return x.replacing(key)
 	}
-	t := &template{Template: stored.Templates[0], situation: x.situation, of: stored}
+	t := x.newTemplate(key, stored, stored.Templates[0])
 	if t.Replicas > dump.MaxReplicas || t.Replicas < 0 {
 		return x.replacing(key)
 	}

@@ -131,6 +131,6 @@ func (x *Index) failingSet(key Key, w *simulate.Workload) {
 		return
 	}
 	stored := dump.WorkloadOf("apps/v1", "ReplicaSet", set)
-	t := &template{Template: stored.Templates[0], situation: x.situation, of: stored}
+	t := x.newTemplate(key, stored, stored.Templates[0])
 	w.Replicas, w.NewPod = max(w.Replicas, min(t.Replicas, dump.MaxReplicas)), x.tolerant(key, t)
 }

@@ -4,6 +4,7 @@ package workload
 
 import (
 	"strings"
+	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,12 +42,15 @@ type Index struct {
 	partial  map[Key]bool
 	failures map[Key]failure
 	invalid  map[Key]string // why admission refuses a stored template, once that has been tried
+
+	descendants func() map[Key][]*preemption.Pod
 }
 
 // NewIndex indexes the situation as it is now.
 func NewIndex(s *situation.Situation) *Index {
 	x := &Index{situation: s, objects: map[Key]metav1.Object{}, pods: map[Key][]*preemption.Pod{}, partial: map[Key]bool{}}
 	x.failures, x.invalid = map[Key]failure{}, map[Key]string{}
+	x.descendants = sync.OnceValue(x.findDescendants)
 	c := s.Contents
 	x.workloads = map[Key]*dump.Workload{}
 	for _, w := range c.Workloads() {

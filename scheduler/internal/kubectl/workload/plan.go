@@ -51,7 +51,8 @@ func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Pla
 	}
 	for _, w := range all {
 		for _, spec := range w.Templates {
-			t := &template{Template: spec, situation: s, of: w, changes: changes}
+			t := p.newTemplate(keyOf(w.Namespace, w.Kind, w.Name), w, spec)
+			t.changes = changes
 			var err error
 			switch {
 			case w.Kind == "Pod":

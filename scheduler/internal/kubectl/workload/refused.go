@@ -4,10 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	v1 "k8s.io/api/core/v1"
-
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/admission"
 )
 
 // Refused says of each workload of the input why the API server refuses its next pod, if it does.
@@ -15,6 +14,9 @@ import (
 func (x *Index) Refused() (map[Key]string, error) {
 	refused := map[Key]string{}
 	for _, key := range slices.Concat(x.keys, x.podless()) {
+		if stored := x.stored(key); stored != nil && stored.Templates[0].Replicas == 0 {
+			continue
+		}
 		refusal, err := x.forbidden(key)
 		if err != nil {
 			return nil, err
@@ -28,26 +30,16 @@ func (x *Index) Refused() (map[Key]string, error) {
 	return refused, nil
 }
 
-// forbidden returns a refusal only if the template and all pods meet one: a webhook may fix what
-// the template lacks, and the template may be newer than the pods.
+// forbidden judges the workload's next pod, which without a template is like its newest.
 func (x *Index) forbidden(key Key) (refusal string, err error) {
-	var samples []*v1.Pod
-	for _, p := range x.pods[key] {
-		samples = append(samples, kube.PodOf(p))
-	}
 	if stored := x.stored(key); stored != nil {
-		t := stored.Templates[0]
-		if t.Replicas == 0 && key.Kind != "DaemonSet" {
-			return "", nil
-		}
-		p := &v1.Pod{ObjectMeta: t.Pod.ObjectMeta, Spec: t.Pod.Spec}
-		p.Namespace = key.Namespace
-		samples = append(samples, p)
+		t := x.newTemplate(key, stored, stored.Templates[0])
+		next := t.object(key.Name, "")
+		admission.Repeat(next, t.precedent(), x.situation.Contents)
+		return x.situation.Forbids(next)
 	}
-	for _, p := range samples {
-		if refusal, err = x.situation.Forbids(p); err != nil || refusal == "" {
-			return "", err
-		}
+	if pods := x.descendants()[key]; len(pods) > 0 {
+		return x.situation.Forbids(kube.PodOf(pods[0]))
 	}
-	return refusal, nil
+	return "", nil
 }

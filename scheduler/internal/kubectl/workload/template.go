@@ -34,6 +34,7 @@ type template struct {
 	of        *dump.Workload
 	revision  string
 	changes   []situation.Change
+	precedent func() *dump.Precedent
 }
 
 func (t *template) owner() preemption.Owner {
@@ -41,7 +42,7 @@ func (t *template) owner() preemption.Owner {
 }
 
 func (t *template) newPod(name, node string) (*preemption.Pod, error) {
-	pod, err := t.situation.Add(t.object(name, node))
+	pod, err := t.situation.Add(t.object(name, node), t.precedent())
 	if err != nil {
 		return nil, err
 	}
