@@ -61,7 +61,7 @@ func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
 		return nil, fmt.Errorf("%s: want a pod or workload, found no objects", name)
 	case len(m.Workloads) > 0 || len(m.others.Autoscalers) > 0 || o.PodsOptional:
 	case m.idleHooks.n > 0:
-		return nil, fmt.Errorf("%s: want a pod or workload that an installation creates; Helm's test, delete and rollback hooks are left out: %v", name, m.idleHooks)
+		return nil, fmt.Errorf("%s: want a pod or workload to install; these hooks are left out: %v", name, m.idleHooks)
 	default:
 		return nil, fmt.Errorf("%s: want a pod, or a workload with a template of pods; a %s is neither, or not supported", name, last)
 	}
@@ -135,9 +135,9 @@ func (m *Manifest) Warnings() []string {
 	}{
 		{m.unsupported, "objects of unknown kinds in the manifest, whose pods (if any) are not modelled"},
 		{m.untargeted, "HorizontalPodAutoscalers whose workload is neither in the manifest nor in the input"},
-		{m.idleHooks, "Helm's test, delete and rollback hooks, which are left out"},
-		{m.replacedHooks, "Helm hooks that replace their earlier run"},
-		{m.lingeringHooks, "hooks whose delete policy lacks before-hook-creation, so that Helm fails unless the earlier run is deleted first"},
+		{m.idleHooks, "hooks for tests, deletion, rollback or failure, which are left out"},
+		{m.replacedHooks, "hooks that replace their earlier run"},
+		{m.lingeringHooks, "hooks lacking before-hook-creation: Argo CD or Helm fails unless the old run is deleted"},
 	} {
 		if x.n > 0 {
 			list = append(list, x.what+": "+x.String())
@@ -164,6 +164,7 @@ func (m *Manifest) ApplyTo(c *Contents) error {
 	}
 	m.deleteOldHooks(c)
 	m.addScaled(c)
+	m.assignStages()
 	return nil
 }
 

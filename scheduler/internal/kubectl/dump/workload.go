@@ -32,8 +32,13 @@ type Workload struct {
 	NameLabel string
 	// Replaced is a pod of the earlier run of a hook, or nil.
 	Replaced *Precedent
+	// Stage orders a manifest's workloads. A hook or a CronJob Finishes before the next stage, which
+	// begins without it unless it is Required. Then a hook may be Deleted.
+	Stage                       int
+	Finishes, Required, Deleted bool
 
-	json []byte
+	json     []byte
+	schedule string // of a CronJob
 	// templateFrom names the Deployment whose template a Rollout uses.
 	templateFrom string
 }
@@ -163,7 +168,7 @@ func WorkloadOf(apiVersion, kind string, x metav1.Object) *Workload {
 	case *batchv1.CronJob: // stands for its next run
 		job := &batchv1.Job{Spec: x.Spec.JobTemplate.Spec}
 		batchdefaults.SetObjectDefaults_Job(job)
-		w.Object = job
+		w.Object, w.schedule = job, x.Spec.Schedule
 		one(&job.Spec.Template, activePods(job))
 	}
 	return w
@@ -228,5 +233,7 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 		return nil, fmt.Errorf("%s cannot be applied to the existing one: %w", w, shortened(err))
 	}
 	merged.SetNamespace(w.Namespace)
-	return WorkloadOf(w.APIVersion, w.Kind, merged), nil
+	result := *w
+	result.Object, result.Templates = merged, WorkloadOf(w.APIVersion, w.Kind, merged).Templates
+	return &result, nil
 }

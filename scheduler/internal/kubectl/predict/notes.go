@@ -35,6 +35,9 @@ func (m *Model) notePod(p *simulate.PodReport) {
 	if isNew && p.Arrived == 0 && p.Workload != nil && !m.plan.Applies(p.Workload) {
 		s.Note("%s lacks pods, and nothing in the input refuses them: they are assumed to be created now", m.plan.KeyOf(p.Pod))
 	}
+	if p.Succeeded {
+		s.Note("hooks, and CronJobs of different schedules, are assumed to run in turn, and each to finish")
+	}
 	if p.State == simulate.Pending && s.MinRunTime() > 0 {
 		s.Note("pods that minRunTime holds back are shown as pending; they may preempt within %v", s.MinRunTime())
 	}

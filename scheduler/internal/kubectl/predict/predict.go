@@ -76,7 +76,7 @@ func Everything(s *situation.Situation, plan *workload.Plan) (*Model, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.plan, m.Workloads, m.Budgets = plan, plan.Others(), plan.Budgets()
+	m.plan, m.Workloads, m.Budgets, m.PendingStage = plan, plan.Others(), plan.Budgets(), plan.Stage
 	for _, p := range s.State.Pods {
 		if p.NodeName == "" && s.NotTried(p) != "" {
 			m.LeftOut = append(m.LeftOut, p)
@@ -161,6 +161,11 @@ func (m *Model) Run(ctx context.Context) (*simulate.Report, error) {
 		return nil, err
 	}
 	m.noteUncertain(r)
+	for i := range r.Pods {
+		if r.Pods[i].Succeeded { // the answer for it is that it runs
+			r.Pods[i].State = simulate.Running
+		}
+	}
 	return r, nil
 }
 

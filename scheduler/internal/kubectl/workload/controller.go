@@ -156,6 +156,7 @@ func controller(t *template, pods []*preemption.Pod, outdated func(*preemption.P
 		}
 	}
 	setPolicy(w, t.of.Object)
+	w.Stage, w.Job.Finishes, w.Job.Required = t.of.Stage, t.of.Finishes, t.of.Required
 	return w
 }
 

@@ -23,6 +23,7 @@ type Plan struct {
 	// Applied are the manifest's workloads, Pods its bare pods.
 	Applied []*Applied
 	Pods    []*preemption.Pod
+	Stage   int // of Pods
 	// Unchanged names the manifest's workloads that stay as they are.
 	Unchanged []string
 	claimed   map[Key]bool // existing workloads that Applied stands for
@@ -33,6 +34,7 @@ type Applied struct {
 	*simulate.Workload
 	// Sample is one of its pods.
 	Sample *preemption.Pod
+	of     *dump.Workload
 }
 
 // ErrNoReplicas says that a manifest's only workload neither has nor wants pods.
@@ -131,6 +133,7 @@ func (p *Plan) addPod(t *template, copies int) error {
 		return err
 	}
 	s := p.situation
+	p.Stage = t.of.Stage
 	switch have := s.Cluster.Pod(pod.Namespace, name); {
 	case copies > 1:
 		p.Pods = Copies(s, pod, copies)
@@ -166,17 +169,17 @@ func (p *Plan) addMore(t *template, n int) error {
 	if len(w.Slots) > 0 && len(w.Members) > 0 {
 		w.Slots = ordinals(w, ordinal(slices.MaxFunc(append(p.existing(key).Slots, w.Members[0].Name), func(a, b string) int { return ordinal(a) - ordinal(b) }))+1)
 	}
-	w.Members = nil
-	return p.add(w)
+	w.Members, w.Stage, w.Job.Finishes = nil, 0, false
+	return p.add(t, w)
 }
 
-func (p *Plan) add(w *simulate.Workload) error {
+func (p *Plan) add(t *template, w *simulate.Workload) error {
 	name := w.Owner.Name + "-new"
 	if w.Owner.Kind == "StatefulSet" && len(w.Slots) > 0 {
 		name = w.Slots[0]
 	}
 	sample, err := w.NewPod(name, "")
-	p.Applied = append(p.Applied, &Applied{w, sample})
+	p.Applied = append(p.Applied, &Applied{w, sample, t.of})
 	return err
 }
 
@@ -184,7 +187,7 @@ func (p *Plan) add(w *simulate.Workload) error {
 func (p *Plan) apply(t *template) error {
 	key := keyOf(t.of.Namespace, t.of.Kind, t.of.Name)
 	if t.of.Generated {
-		return p.add(controller(t, nil, nil))
+		return p.add(t, controller(t, nil, nil))
 	}
 	if t.Role != "" {
 		return p.applyRole(t, key)
@@ -232,7 +235,7 @@ func (p *Plan) apply(t *template) error {
 	if len(pods) > 0 {
 		p.noteChange(t, w, replicas)
 	}
-	return p.add(w)
+	return p.add(t, w)
 }
 
 func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
@@ -277,5 +280,5 @@ func (p *Plan) applyRole(t *template, key Key) error {
 			}
 		}
 	}
-	return p.add(controller(t, nil, nil))
+	return p.add(t, controller(t, nil, nil))
 }

@@ -22,8 +22,14 @@ func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
 		pods = append(pods, bound(pod, pod.Name))
 	}
 	for _, a := range p.Applied {
+		if a.of.Deleted {
+			continue
+		}
 		var current []*v1.Pod
 		like := bound(a.Sample, "")
+		if a.Job.Finishes && a.of.Kind != "CronJob" {
+			like.Status.Phase = v1.PodSucceeded
+		}
 		for _, m := range a.Members {
 			object := kube.PodOf(s.Cluster.Pod(a.Namespace, m.Name))
 			replaced = append(replaced, object)
