@@ -40,9 +40,11 @@ func IDs() []string {
 }
 
 // Run looks for everything. Wanted says which pods and budgets to tell of. Classes
-// are told of always. Ages count to now.
-func Run(c *dump.Contents, now time.Time, wanted func(namespace string, labels map[string]string) bool) *explanation.Audit {
+// are told of always. Ages count to now. Applied are the workloads of a manifest.
+func Run(c *dump.Contents, applied []*dump.Workload, now time.Time,
+	wanted func(string, map[string]string) bool) *explanation.Audit {
 	a := newAuditor(c, now, wanted)
+	a.workloads = currentWorkloads(c, applied)
 	out := &explanation.Audit{
 		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.AuditKind},
 		Findings: []explanation.Finding{},
@@ -79,6 +81,22 @@ type auditor struct {
 	unscalable map[string][]*v1.Pod // by namespace; finished ones too
 	lowest     int32                // of all pods on nodes
 	highest    int32
+	workloads  []*dump.Workload
+}
+
+// currentWorkloads leaves out the templates of the past: those that the manifest replaces, and
+// those in the ReplicaSets of a known Deployment.
+func currentWorkloads(c *dump.Contents, applied []*dump.Workload) (list []*dump.Workload) {
+	known := map[string]bool{}
+	for _, w := range slices.Concat(applied, c.Workloads()) { // Deployments precede ReplicaSets
+		self := controllerKey(w.Namespace, &metav1.OwnerReference{Kind: w.Kind, Name: w.Name})
+		owner := metav1.GetControllerOfNoCopy(w.Object)
+		if !known[self] && (owner == nil || !known[controllerKey(w.Namespace, owner)]) {
+			list = append(list, w)
+		}
+		known[self] = true
+	}
+	return list
 }
 
 func newAuditor(c *dump.Contents, now time.Time, wanted func(string, map[string]string) bool) *auditor {

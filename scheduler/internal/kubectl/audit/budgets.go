@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
 // long is how long a budget may be without what it asks for before it is told of.
@@ -62,7 +64,13 @@ var budgetChecks = []check{
 		fix: "compare its selector with the labels of the pods (kubectl get pods --show-labels), or delete it",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, b := range a.shownBudgets() {
-				if _, err := metav1.LabelSelectorAsSelector(b.Spec.Selector); err == nil && len(a.covered[b]) == 0 && len(a.pods) > 0 {
+				selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+				selects := func(t dump.Template) bool { return selector.Matches(labels.Set(t.Pod.Labels)) }
+				awaited := func(w *dump.Workload) bool {
+					return w.Namespace == b.Namespace && slices.ContainsFunc(w.Templates, selects)
+				}
+				if err == nil && len(a.covered[b]) == 0 && len(a.pods) > 0 &&
+					!slices.ContainsFunc(a.workloads, awaited) {
 					found(fmt.Sprintf("budget %s covers no pod: its selector is %s", budgetName(b), selectorText(b)), budget(b))
 				}
 			}

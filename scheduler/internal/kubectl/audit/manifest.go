@@ -2,7 +2,6 @@ package audit
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"slices"
 
@@ -23,7 +22,7 @@ import (
 func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, wanted func(string, map[string]string) bool) (*explanation.Audit, error) {
 	now, known := situation.Now(c), map[subject]bool{}
 	before := subjectsOf(c)
-	for _, f := range Run(c, now, wanted).Findings {
+	for _, f := range Run(c, nil, now, wanted).Findings {
 		for _, x := range before(f) {
 			known[x] = true
 		}
@@ -40,7 +39,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	if err != nil {
 		return nil, err
 	}
-	a, after := Run(c, now, wanted), subjectsOf(c)
+	a, after := Run(c, m.Workloads, now, wanted), subjectsOf(c)
 	all := len(a.Findings) + len(existing)
 	maps.DeleteFunc(existing, func(key workload.Key, _ string) bool { return refusedBefore[key] != "" })
 	a.Findings = slices.DeleteFunc(a.Findings, func(f explanation.Finding) bool {
@@ -87,9 +86,6 @@ func rollOut(c *dump.Contents, m *dump.Manifest, release preemption.Release) ([]
 	}
 	s.Manifest = m // already applied
 	plan, err := workload.NewPlan(s, 0, nil)
-	if errors.Is(err, workload.ErrNoReplicas) {
-		return nil, nil
-	}
 	if err != nil {
 		return nil, err
 	}

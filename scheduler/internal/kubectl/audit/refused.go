@@ -14,7 +14,7 @@ import (
 
 // Cluster returns the findings of the contents as they are.
 func Cluster(c *dump.Contents, release preemption.Release, wanted func(string, map[string]string) bool) *explanation.Audit {
-	a := Run(c, situation.Now(c), wanted)
+	a := Run(c, nil, situation.Now(c), wanted)
 	refused, err := refusedWorkloads(c, nil, release, wanted)
 	addRefused(a, refused, err)
 	return a

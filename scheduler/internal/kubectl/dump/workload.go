@@ -169,6 +169,7 @@ func WorkloadOf(apiVersion, kind string, x metav1.Object) *Workload {
 		job := &batchv1.Job{Spec: x.Spec.JobTemplate.Spec}
 		batchdefaults.SetObjectDefaults_Job(job)
 		w.Object, w.schedule = job, x.Spec.Schedule
+		job.Spec.Suspend = new(ptr.Deref(x.Spec.Suspend, false) || ptr.Deref(job.Spec.Suspend, false))
 		one(&job.Spec.Template, activePods(job))
 	}
 	return w

@@ -37,9 +37,6 @@ type Applied struct {
 	of     *dump.Workload
 }
 
-// ErrNoReplicas says that a manifest's only workload neither has nor wants pods.
-var ErrNoReplicas = errors.New("has no replicas, or is suspended or finished: give --replicas N")
-
 // NewPlan applies the situation's manifest. If more is positive it asks for that many more
 // pods of the manifest's only template instead. The changes apply to each new pod.
 func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Plan, error) {
@@ -71,9 +68,6 @@ func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Pla
 				return nil, fmt.Errorf("the manifest has more replicas in all than the limit of %d", dump.MaxReplicas)
 			}
 		}
-	}
-	if len(all) == 1 && p.Replicas() == 0 && len(p.Applied[0].Members) == 0 && all[0].Kind != "DaemonSet" {
-		return nil, fmt.Errorf("%s %w", all[0], ErrNoReplicas)
 	}
 	return p, p.updateBudgets()
 }
@@ -174,6 +168,14 @@ func (p *Plan) addMore(t *template, n int) error {
 }
 
 func (p *Plan) add(t *template, w *simulate.Workload) error {
+	if w.Replicas+len(w.Members) == 0 && t.of.Kind != "DaemonSet" {
+		if key := (Key{w.Namespace, t.owner()}); p.Has(key) || t.Role != "" {
+			p.Unchanged = append(p.Unchanged, key.String())
+		} else {
+			p.situation.Note("%s has no replicas, or is suspended; --replicas N asks about N pods", key)
+		}
+		return nil
+	}
 	name := w.Owner.Name + "-new"
 	if w.Owner.Kind == "StatefulSet" && len(w.Slots) > 0 {
 		name = w.Slots[0]
