@@ -236,5 +236,8 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 	merged.SetNamespace(w.Namespace)
 	result := *w
 	result.Object, result.Templates = merged, WorkloadOf(w.APIVersion, w.Kind, merged).Templates
+	if managedByHelm(old.Object) {
+		removeUncharted(&result.Templates[0].Pod.Spec, &w.Templates[0].Pod.Spec)
+	}
 	return &result, nil
 }
