@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/kubernetes/pkg/apis/scheduling"
-
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
@@ -88,11 +86,8 @@ func rejectedByKubelet(x *preemption.Examination, node string) string {
 	if i < 0 {
 		return fmt.Sprintf("spec.nodeName names node %s, which does not exist", node)
 	}
-	text := fmt.Sprintf("spec.nodeName bypasses the scheduler, and the kubelet of node %s rejects it: %s", node, x.Nodes[i].Filter.Message())
-	if x.Preemptor.Priority >= scheduling.SystemCriticalPriority {
-		text += "; that a kubelet evicts pods for a critical one is not modelled"
-	}
-	return text
+	return fmt.Sprintf("spec.nodeName bypasses the scheduler, and the kubelet of node %s rejects it: %s",
+		node, x.Nodes[i].Filter.Message())
 }
 
 // examineFilters asks every node about a pod, without the dry runs of preemption unless the policy

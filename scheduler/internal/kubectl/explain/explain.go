@@ -100,7 +100,10 @@ func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*R
 	}
 	e.PDBViolations, e.DecidedBy, e.PotentialNodes, e.Message = x.Violations, x.DecidedBy, x.Potential, message
 	if node := situation.PinnedTo(pod); node != "" && x.Outcome != preemption.OutcomeFits {
-		e.Reason, e.Message = rejectedByKubelet(x, node), "" // no scheduler sees it
+		e.Message = "" // no scheduler sees it
+		if x.Node == nil {
+			e.Reason = rejectedByKubelet(x, node)
+		}
 	}
 	e.Victims = victimsOf(s, x.Victims, violations(x))
 	e.FitNodes = []string{}

@@ -212,6 +212,10 @@ func (m *Model) decided(d simulate.Decision) error {
 		for _, note := range m.Ledger.Ignored(p) {
 			s.Note("%s", note)
 		}
+		if situation.PinnedTo(p) != "" && d.Outcome() == preemption.OutcomePreempt {
+			s.Note("the kubelet evicts for a critical pod with spec.nodeName, by QoS class; " +
+				"it ignores PDBs, and within a class it may choose other pods")
+		}
 		if name := situation.SchedulerOf(kube.PodOf(p)); name != s.Scheduler && situation.PinnedTo(p) == "" {
 			s.Note("new pods for the scheduler %s are placed as %s would place them", name, s.Scheduler)
 		}

@@ -173,7 +173,8 @@ func (s *Situation) countedDifferently(b *policyv1.PodDisruptionBudget) bool {
 // pinned pod the checks of its kubelet.
 func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod, now time.Time) {
 	if node := PinnedTo(preemptor); node != "" {
-		e.Filters = kubeletFilters(node)
+		*e = kubelet(node)
+		return
 	}
 	policy := s.Config.policy
 	// A flag may have replaced the configured budgets.
