@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/ptr"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -42,7 +43,7 @@ func Admit(p *v1.Pod, c *dump.Contents, r preemption.Release, earlier *dump.Prec
 	a := &admission{pod: p.DeepCopy(), contents: c, release: r, earlier: earlier, note: note}
 	for _, step := range []func() error{
 		a.priority, a.defaultClass, a.runtimeClass, a.namespace, a.tolerations, a.resourceDefaults, a.labelKeys,
-		a.webhooks, a.limits, a.validateRequests, a.validateSpec,
+		a.webhooks, a.preemptionPolicy, a.limits, a.validateRequests, a.validateSpec,
 	} {
 		if err := step(); err != nil {
 			return nil, &Refusal{p.Namespace + "/" + p.Name, err}
@@ -98,6 +99,21 @@ func (a *admission) priority() error {
 	}
 	return field.Forbidden(field.NewPath("spec", "priority"), fmt.Sprintf(
 		"%d is given without a class, and the priority is computed to be %d: name a priorityClassName instead (or use --what-if priority=%d)", *given, p.Priority, *given))
+}
+
+// preemptionPolicy refuses Never unless the pod's class says so. kube.Pod checks classes that state a policy.
+func (a *admission) preemptionPolicy() error {
+	classes := a.contents.Cluster.PriorityClasses
+	class := dump.Find(classes, "", a.pod.Spec.PriorityClassName)
+	switch {
+	case ptr.Deref(a.pod.Spec.PreemptionPolicy, "") != v1.PreemptNever || class != nil && class.PreemptionPolicy != nil:
+		return nil
+	case len(classes) == 0:
+		a.missing("PriorityClasses", "preemptionPolicy: Never is refused unless the pod's class has it")
+		return nil
+	}
+	return field.Forbidden(field.NewPath("spec", "preemptionPolicy"),
+		"Never differs from the computed PreemptLowerPriority: name a PriorityClass whose policy is Never")
 }
 
 // webhooks are not called, but the pod's precedent shows what they do.

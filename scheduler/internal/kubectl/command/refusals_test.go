@@ -94,3 +94,23 @@ func TestForbiddenPods(t *testing.T) {
 		{"not GKE", emptyNodes + system, critical, "explain", 0, "fits"},
 	})
 }
+
+func TestPreemptionPolicyNeedsItsClass(t *testing.T) {
+	class := func(more string) string {
+		return emptyNodes + doc("scheduling.k8s.io/v1 PriorityClass", "c", "value: 0, "+more)
+	}
+	never := specOf("", "", "preemptionPolicy: Never")
+	const refused = "would be refused: spec.preemptionPolicy"
+	runCases(t, []commandCase{
+		{"no class", class(""), webOf("Job", never), "explain", 2, refused},
+		{"a pod", class(""), doc("v1 Pod", "p", "spec: {"+never+"}"), "simulate", 2, refused},
+		{"an audit", class(""), webOf("Deployment", never), "audit", 2, refused},
+		{"a class without a policy", class(""), webOf("Job", never+", priorityClassName: c"), "capacity", 2, refused},
+		{"a stored template", class("") + webOf("Deployment", never), "", "simulate", 1, refused},
+		{"the default class has it", class("globalDefault: true, preemptionPolicy: Never"), webOf("Job", never),
+			"explain", 0, "fits"},
+		{"the other policy", class(""), webOf("Job", specOf("", "", "preemptionPolicy: PreemptLowerPriority")),
+			"explain", 0, "fits"},
+		{"classes are unknown", emptyNodes, webOf("Job", never), "explain", 0, "Never is refused unless"},
+	})
+}
