@@ -71,14 +71,17 @@ func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout)
 	if why := x.PreemptionMessage(); strings.Contains(why, preemption.ReasonProtectedBy) {
 		parts = append(parts, "preemption: "+why)
 	}
-	var volumes []string
+	var details []string
 	for i := range x.Nodes {
-		if len(volumes) < 3 { // each takes a look at the pod's claims
-			volumes = appendNew(volumes, volumeDetail(s, pod, &x.Nodes[i]))
+		if len(details) < few { // each takes a look at the pod's claims
+			details = appendNew(appendNew(details, volumeDetail(s, pod, &x.Nodes[i])), holder(s, &x.Nodes[i]))
 		}
 	}
+	if err := noteJobsOnNodes(s, x); err != nil {
+		return "", err
+	}
 	blocked, err := roll.blocks(s, x)
-	return join(append(append(parts, volumes...), blocked)...), err
+	return join(append(append(parts, details...), blocked)...), err
 }
 
 func rejectedByKubelet(x *preemption.Examination, node string) string {
@@ -90,10 +93,11 @@ func rejectedByKubelet(x *preemption.Examination, node string) string {
 		node, x.Nodes[i].Filter.Message())
 }
 
-// examineFilters asks every node about a pod, without the dry runs of preemption unless the policy
-// may be what protects the victims. They cost many times as much.
+// examineFilters asks every node about a pod. The dry runs of preemption cost many times as much,
+// so a large cluster gets none unless the policy may be what protects the victims.
 func examineFilters(ctx context.Context, s *situation.Situation, e *preemption.Evaluator, pod *preemption.Pod) (*preemption.Examination, error) {
-	if e.Budgets != preemption.BudgetsRespected {
+	const large = 100
+	if e.Budgets != preemption.BudgetsRespected && len(s.Cluster.Nodes()) > large {
 		patient := *pod
 		patient.PreemptionPolicy = preemption.PreemptNever
 		pod = &patient

@@ -15,6 +15,7 @@ import (
 // consequences sums a simulation up by workload and PDB.
 func consequences(s *situation.Situation, plan *workload.Plan, r *simulate.Report, why map[podKey]string) explanation.Consequences {
 	c := explanation.Consequences{Workloads: byWorkload(s, plan, r, why), Unchanged: plan.Unchanged}
+	noteJobsInQuotas(s, r, c)
 	for _, b := range r.Broken {
 		x := explanation.BrokenBudget{Namespace: b.Budget.Namespace, Name: b.Budget.Name, Shortfall: b.Shortfall, Lasts: b.Lasts, Race: b.Race}
 		c.BrokenBudgets = append(c.BrokenBudgets, x)

@@ -82,44 +82,43 @@ func (r rollout) blocks(s *situation.Situation, x *preemption.Examination) (stri
 	if !r.surges(x.Preemptor) {
 		return "", nil
 	}
-	prepared, err := preemption.All(s.Evaluator.Filters...).Prepare(x.Preemptor, s.Cluster)
-	if err != nil || prepared == nil {
-		return "", err
-	}
 	onNode := map[string][]*preemption.Pod{}
 	for _, p := range r.old {
 		onNode[p.NodeName] = append(onNode[p.NodeName], p)
 	}
+	node, err := feasibleWithout(s, x, func(n *preemption.Node) []*preemption.Pod { return onNode[n.Name] })
+	if node == "" || err != nil {
+		return "the rollout stalls and keeps the old pod " + someOf(podNames(r.old)), err
+	}
+	return fmt.Sprintf("it would fit on node %s without the old pod %s, which the rollout keeps until a new one "+
+		"is ready: %s", node, someOf(podNames(onNode[node])), r.wayOut()), nil
+}
+
+// feasibleWithout returns the first node that some of its pods keep from being feasible, or "".
+func feasibleWithout(s *situation.Situation, x *preemption.Examination,
+	some func(*preemption.Node) []*preemption.Pod) (string, error) {
+	prepared, err := preemption.All(s.Evaluator.Filters...).Prepare(x.Preemptor, s.Cluster)
+	if err != nil || prepared == nil {
+		return "", err
+	}
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
-		old := onNode[n.Node.Name]
-		if len(old) == 0 || n.Filter.Code != preemption.Unschedulable {
+		pods := some(n.Node)
+		if len(pods) == 0 || n.Filter.Code != preemption.Unschedulable {
 			continue
 		}
-		fits, err := fitsWithout(prepared, n.Node, old)
+		run, err := prepared.Begin(n.Node)
+		for j := 0; err == nil && j < len(pods); j++ {
+			err = run.Remove(pods[j], n.Node)
+		}
 		if err != nil {
 			return "", err
 		}
-		if fits {
-			return fmt.Sprintf("it would fit on node %s without the old pod %s, which the rollout keeps until a new one is ready: %s",
-				n.Node.Name, someOf(podNames(old)), r.wayOut()), nil
+		if status, err := run.Fits(); err != nil || status.Fits() {
+			return n.Node.Name, err
 		}
 	}
-	return "the rollout stalls and keeps the old pod " + someOf(podNames(r.old)), nil
-}
-
-func fitsWithout(prepared preemption.Prepared, n *preemption.Node, pods []*preemption.Pod) (bool, error) {
-	run, err := prepared.Begin(n)
-	if err != nil {
-		return false, err
-	}
-	for _, p := range pods {
-		if err := run.Remove(p, n); err != nil {
-			return false, err
-		}
-	}
-	status, err := run.Fits()
-	return status.Fits(), err
+	return "", nil
 }
 
 func podNames(pods []*preemption.Pod) (names []string) {

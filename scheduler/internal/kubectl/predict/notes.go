@@ -49,15 +49,24 @@ func (m *Model) notePod(p *simulate.PodReport) {
 		return
 	}
 	switch key.Kind {
-	case "Pod", "ReplicaSet", "ReplicationController", "DaemonSet":
 	case "Deployment":
 		s.Note("Deployments are missing from the input: rollouts under way are not continued")
 	case "StatefulSet":
 		s.Note("StatefulSets are missing from the input: they are assumed to replace their pods in order and to want no more")
 	case "Job":
 		s.Note("Jobs are missing from the input: they are assumed to have the default backoffLimit and no podFailurePolicy")
-	default:
-		s.Note("the controller of kind %s is not modelled: it is assumed to replace an evicted pod at once", key.Kind)
+	}
+}
+
+var modelled = []string{"Pod", "ReplicaSet", "ReplicationController", "DaemonSet", "Deployment", "StatefulSet", "Job"}
+
+// noteControllers names the assumption behind the replacements of unknown controllers' pods.
+func (m *Model) noteControllers(r *simulate.Report) {
+	for _, p := range r.Pods {
+		s, kind := m.situation, m.index.KeyOf(p.Pod).Kind
+		if (len(p.Evictions) > 0 || p.Deleted != "") && kind != "CronJob" && !slices.Contains(modelled, kind) {
+			s.Note("the controller of kind %s is not modelled: it is assumed to replace an evicted pod at once", kind)
+		}
 	}
 }
 

@@ -154,8 +154,12 @@ func (m *Model) Enter(p *preemption.Pod) error {
 func (m *Model) Run(ctx context.Context) (*simulate.Report, error) {
 	m.situation.Progress("simulating")
 	r, err := simulate.Run(ctx, m.World)
-	if err != nil || m.plan == nil {
-		return r, err
+	if err != nil {
+		return nil, err
+	}
+	m.noteControllers(r)
+	if m.plan == nil {
+		return r, nil
 	}
 	if err := m.findRaces(ctx, r); err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -92,6 +93,7 @@ func (s *Situation) NotesOn(pod *preemption.Pod) []string {
 
 // Note adds a warning, once.
 func (s *Situation) Note(format string, args ...any) {
+	s = cmp.Or(s.outer, s)
 	note := s.Phrase(format, args...)
 	if !slices.Contains(s.Notes, note) {
 		s.Notes = append(s.Notes, note)

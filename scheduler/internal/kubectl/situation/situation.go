@@ -51,6 +51,7 @@ type Situation struct {
 	volumes                         map[string]*v1.PersistentVolume
 	gate                            *admission.Gate
 	created                         *preemption.Pod
+	outer                           *Situation // that a copy made by During adds its notes to
 	deviceWitness                   func() *v1.Pod
 	devicesKnown, selectsNamespaces bool
 
@@ -160,6 +161,7 @@ func (s *Situation) Create(p *preemption.Pod) (*preemption.Pod, error) {
 // During returns the situation in which a simulation makes a decision.
 func (s *Situation) During(d simulate.Decision, l *Ledger) *Situation {
 	now := *s
+	now.outer = s
 	now.Cluster, now.Plugins, now.Evaluator, now.Now = d.Cluster, l, d.Evaluator, s.Now.Add(d.At)
 	now.Evaluator.Contrast, now.State.DisruptionBudgets = s.Evaluator.Contrast, d.Cluster.DisruptionBudgets()
 	return &now
