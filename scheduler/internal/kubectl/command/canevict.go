@@ -66,7 +66,7 @@ func runCanEvict(ctx context.Context, o *source, args []string) error {
 	}
 	pod, err := s.Running(t.namespace, t.name)
 	if err != nil {
-		return err
+		return o.withPast(ctx, s, t, nil, err)
 	}
 	e, err := explain.Risk(ctx, s, pod)
 	if err != nil {

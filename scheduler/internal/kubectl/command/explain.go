@@ -137,7 +137,7 @@ func (o *explainOptions) run(ctx context.Context, args []string) error {
 		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: func(p *preemption.Pod) bool { return p.String() == pod.String() }}, out)
 	}
 	pod, err := s.Pending(t.namespace, t.name)
-	if err != nil {
+	if err := o.withPast(ctx, s, t, pod, err); err != nil {
 		return err
 	}
 	return o.explainPod(ctx, s, pod, cs, out)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -18,10 +19,11 @@ import (
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
-// Of returns the history of the victims in a namespace ("" for all) that match a selector.
-func Of(c *dump.Contents, namespace string, selector labels.Selector) *explanation.History {
+// Of returns the history of the victims in a namespace ("" for all) that match a selector
+// and, unless it is "", have the name.
+func Of(c *dump.Contents, namespace, victim string, selector labels.Selector) *explanation.History {
 	h := &history{
-		contents: c, namespace: namespace, selector: selector, seen: make(map[name]int),
+		contents: c, namespace: namespace, victimName: victim, selector: selector, seen: make(map[name]int),
 		pods: make(map[types.UID]*v1.Pod), named: make(map[name]*v1.Pod), siblings: make(map[name][]*v1.Pod),
 	}
 	for _, p := range c.Cluster.Pods {
@@ -56,6 +58,7 @@ type history struct {
 	named      map[name]*v1.Pod
 	siblings   map[name][]*v1.Pod // by the stem of their names
 	namespace  string
+	victimName string
 	selector   labels.Selector
 	unlabelled int // victims that are gone, so that the selector cannot be applied to them
 	list       []explanation.Preemption
@@ -206,7 +209,7 @@ func (h *history) victim(r v1.ObjectReference) explanation.PastPod {
 func (h *history) wanted(v explanation.PastPod) bool {
 	matches := func(p *v1.Pod) bool { return h.selector.Matches(labels.Set(p.Labels)) }
 	switch {
-	case h.namespace != "" && v.Namespace != h.namespace:
+	case h.namespace != "" && v.Namespace != h.namespace, h.victimName != "" && v.Name != h.victimName:
 		return false
 	case h.selector.Empty():
 		return true
@@ -290,6 +293,20 @@ func (h *history) fromNominations() {
 			x.Preemptor = &preemptor
 		}
 	}
+}
+
+// Latest says who last preempted a pod of that name, or returns "".
+func Latest(c *dump.Contents, namespace, victim string) string {
+	list := Of(c, namespace, victim, labels.Everything()).Preemptions
+	if len(list) == 0 {
+		return ""
+	}
+	p, by := list[0], "an unknown pod"
+	if x := p.Preemptor; x != nil && x.Name != "" {
+		by = fmt.Sprintf("%s %s/%s", strings.ToLower(x.Kind), x.Namespace, x.Name)
+	}
+	return fmt.Sprintf("the %s preempted a pod %s/%s for %s (kubectl preemption who %[3]s -n %[2]s)",
+		p.By, p.Victim.Namespace, victim, by)
 }
 
 // NoEvents is the warning about an input that cannot tell of the past.
