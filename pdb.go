@@ -20,6 +20,10 @@ type PodDisruptionBudget struct {
 	// Disrupted names the pods whose disruption the API server has already
 	// accounted for. They neither use up the budget nor violate it. As upstream
 	// this goes by name alone, so a re-created pod inherits it.
+	//
+	// Warning: the status field disruptedPods also lists pods that still run, for up
+	// to two minutes, and the Eviction API gives them no pass. Copied from there, it
+	// lets [BudgetsRespected] break the budget. The tracker's KeepBudgets corrects it.
 	Disrupted []string
 }
 

@@ -145,3 +145,16 @@ func TestKeptBudgetAfterForget(t *testing.T) {
 		t.Errorf("after the eviction has failed the victims are %v, want one", again)
 	}
 }
+
+// The status lists web-0, which runs, and so does not count it.
+func TestKeptBudgetGivesAListedPodNoPass(t *testing.T) {
+	for allowed, want := range map[int]int{0: 0, 2: 1} {
+		b := newBurst(t, 3, allowed)
+		b.syncStatus(2)
+		b.pdb.Status.DisruptedPods = map[string]metav1.Time{"web-0": {}}
+		b.restart()
+		if victims := b.decide("first"); len(victims) != want {
+			t.Errorf("with %d pods to spare the victims are %v, want %d", allowed, victims, want)
+		}
+	}
+}

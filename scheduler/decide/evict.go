@@ -45,7 +45,7 @@ func (r *round) checked(ctx context.Context, victim *v1.Pod) (ledger.Outcome, er
 		if apierrors.IsNotFound(err) && r.gone(ctx, pod) {
 			break
 		}
-		if !apierrors.IsConflict(err) || try == conflicts {
+		if !outdated(err) || try == conflicts {
 			r.fail(ctx, err)
 			return r.afterFailure(ctx, pod, err), err
 		}
@@ -60,6 +60,14 @@ func (r *round) checked(ctx context.Context, victim *v1.Pod) (ledger.Outcome, er
 		pod = latest
 	}
 	return ledger.Evicted, nil
+}
+
+// outdated reports whether a request has failed only because the pod has changed.
+func outdated(err error) bool { return apierrors.IsConflict(err) && !denied(err) }
+
+// denied reports an admission webhook's or policy's no. They choose the code, so only the text tells.
+func denied(err error) bool {
+	return strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
 }
 
 func (r *round) gone(ctx context.Context, pod *v1.Pod) bool {
@@ -84,8 +92,8 @@ func (r *round) remove(ctx context.Context, pod *v1.Pod, changed bool) error {
 		}
 		budgets = matching(live, pod)
 	}
-	// The API charges a PDB before it finds a conflict, and would charge it again.
-	if len(budgets) == 1 && !budgets[0].Granted(pod) {
+	// Only a charge that this round has caused is not paid again.
+	if len(budgets) == 1 && !(r.reservation.Admitted(pod) && budgets[0].Granted(pod)) {
 		if err := r.throughAPI(ctx, pod, budgets[0]); !errors.Is(err, errNotServed) {
 			return err
 		}
@@ -121,6 +129,8 @@ func (r *round) throughAPI(ctx context.Context, pod *v1.Pod, budget *ledger.Budg
 		return errNotServed
 	case apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause):
 		return r.refuse(ctx, heldByBudgets(budget), []*v1.Pod{pod})
+	case outdated(err):
+		r.reservation.Admit(pod)
 	}
 	return err
 }

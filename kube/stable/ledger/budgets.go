@@ -69,7 +69,8 @@ func (b *Budget) AllowsMore(old *Budget) bool {
 	return b == nil || b.PDB.Status.DisruptionsAllowed > old.PDB.Status.DisruptionsAllowed || !b.charged.IsSuperset(old.charged)
 }
 
-// Granted reports whether the Eviction API has already charged the budget for the pod.
+// Granted reports whether the Eviction API has charged the budget for a pod of this name. That is no
+// permit: the entry outlasts a failed eviction, and a StatefulSet's next pod inherits it.
 func (b *Budget) Granted(pod *v1.Pod) bool {
 	_, granted := b.source.Status.DisruptedPods[pod.Name]
 	return granted

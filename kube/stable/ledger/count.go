@@ -13,9 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
+// An ownVictim is a pod as the holder of one of its reservations has read it.
+type ownVictim struct {
+	pod      *v1.Pod
+	admitted bool // see [Reservation.Admitted]
+}
+
 // count works out what a PDB allows, and which of its pods cost nothing to evict. The own pods
 // replace the source's, and one reservation of each is not counted.
-func (l *Ledger) count(pdb *policyv1.PodDisruptionBudget, own map[types.UID]*v1.Pod) *Budget {
+func (l *Ledger) count(pdb *policyv1.PodDisruptionBudget, own map[types.UID]ownVictim) *Budget {
 	b := newBudget(pdb)
 	pods := l.podsOf(b)
 	status, free := &b.PDB.Status, map[string]metav1.Time{}
@@ -23,16 +29,20 @@ func (l *Ledger) count(pdb *policyv1.PodDisruptionBudget, own map[types.UID]*v1.
 	var unready, leaving []*v1.Pod
 	for _, pod := range pods {
 		reservations := 0
-		if latest := own[pod.UID]; latest != nil {
-			pod, reservations = latest, 1
+		victim, isOwn := own[pod.UID]
+		if isOwn {
+			pod, reservations = victim.pod, 1
 		}
 		switch {
-		case b.Granted(pod) || pod.DeletionTimestamp != nil || finished(pod) || pod.Status.Phase == v1.PodPending:
+		case pod.DeletionTimestamp != nil || finished(pod) || pod.Status.Phase == v1.PodPending:
 			free[pod.Name] = metav1.Time{}
 		case !ready(pod):
 			unready = append(unready, pod)
-		case l.evicting(pod, reservations):
+		case l.evicting(pod, reservations) || victim.admitted && b.Granted(pod):
 			leaving = append(leaving, pod)
+		case b.Granted(pod):
+			// Its eviction may be under way, so it is not healthy. But the entry may as well be a
+			// failed eviction's or a predecessor's, so it costs a disruption, as in the Eviction API.
 		default:
 			healthy++
 		}

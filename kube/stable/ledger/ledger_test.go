@@ -316,3 +316,49 @@ func TestLive(t *testing.T) {
 	w.Reserve(w.pod[2:3], false)
 	violations("another decision has taken one", 2, 1)
 }
+
+// list is the Eviction API's charge for a pod that then stays, or whose successor has its name.
+func (w *world) list(i int, healthy int32) {
+	w.status(healthy)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) {
+		b.Status.DisruptedPods = map[string]metav1.Time{w.pod[i].Name: {}}
+	})
+}
+
+func TestListedPodHasNoPermit(t *testing.T) {
+	w := newWorld(t)
+	w.list(0, 4)
+	w.want("listed", 1)
+	if one, two := w.Budgets().Violations(w.pod[:1]), w.Budgets().Violations(w.pod[:2]); one != 0 || two != 1 {
+		t.Errorf("%d violations for the listed pod and %d with another, want 0 and 1", one, two)
+	}
+	w.changePod(1, unready)
+	w.changePod(2, unready)
+	w.list(0, 2)
+	if r, _ := w.Reserve(w.pod[:1], true); r != nil {
+		t.Error("the listed pod is reserved, although it is one of the three ready pods that the PDB needs")
+	}
+	w.changePod(0, terminate)
+	if w.Budgets().Violations(w.pod[:1]) != 0 {
+		t.Error("a listed pod that terminates costs a disruption")
+	}
+}
+
+func TestAdmittedVictimIsNotChargedTwice(t *testing.T) {
+	w := newWorld(t)
+	w.changePod(4, unready)
+	w.status(4)
+	r := w.reserve(w.pod[0])
+	violations := func(when string, want int) {
+		t.Helper()
+		if got := r.Live(w.PDBs(), w.pod[:1]).Violations(w.pod[:1]); got != want {
+			t.Errorf("%s: %d violations, want %d", when, got, want)
+		}
+	}
+	w.list(0, 3)
+	violations("somebody else's entry", 1)
+	r.Admit(w.pod[0])
+	violations("the reservation's own", 0)
+	w.changePod(3, unready)
+	violations("the PDB needs the pod by now", 1)
+}

@@ -7,12 +7,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // A Reservation counts the victims of one decision against their budgets.
 type Reservation struct {
 	ledger   *Ledger
 	victims  map[types.UID]progress
+	admitted sets.Set[types.UID]
 	canceled bool
 }
 
@@ -37,7 +39,7 @@ func (l *Ledger) Reserve(victims []*v1.Pod, respect bool) (*Reservation, []*Budg
 			return nil, exceeded
 		}
 	}
-	r := &Reservation{ledger: l, victims: make(map[types.UID]progress, len(victims))}
+	r := &Reservation{ledger: l, victims: make(map[types.UID]progress, len(victims)), admitted: sets.New[types.UID]()}
 	for _, pod := range victims {
 		switch {
 		case r.victims[pod.UID] != released: // named twice
@@ -60,10 +62,10 @@ func (l *Ledger) Reserve(victims []*v1.Pod, respect bool) (*Reservation, []*Budg
 func (r *Reservation) Live(pdbs []*policyv1.PodDisruptionBudget, victims []*v1.Pod) *Budgets {
 	r.ledger.mu.Lock()
 	defer r.ledger.mu.Unlock()
-	own := make(map[types.UID]*v1.Pod, len(victims))
+	own := make(map[types.UID]ownVictim, len(victims))
 	for _, pod := range victims {
 		if p := r.victims[pod.UID]; p == reserved || p == started {
-			own[pod.UID] = pod
+			own[pod.UID] = ownVictim{pod, r.admitted.Has(pod.UID)}
 		}
 	}
 	var list []*Budget
@@ -73,6 +75,22 @@ func (r *Reservation) Live(pdbs []*policyv1.PodDisruptionBudget, victims []*v1.P
 		}
 	}
 	return newBudgets(list)
+}
+
+// Admit takes note that the Eviction API has admitted the victim's eviction and then found the pod
+// changed. By then it has charged the PDB, and it would charge it again.
+func (r *Reservation) Admit(victim *v1.Pod) {
+	r.ledger.mu.Lock()
+	defer r.ledger.mu.Unlock()
+	r.admitted.Insert(victim.UID)
+}
+
+// Admitted reports whether [Reservation.Admit] was called for the victim. In [Reservation.Live] such
+// a victim costs nothing under a PDB that lists it and is met without it.
+func (r *Reservation) Admitted(victim *v1.Pod) bool {
+	r.ledger.mu.Lock()
+	defer r.ledger.mu.Unlock()
+	return r.admitted.Has(victim.UID)
 }
 
 // An Outcome is what became of a victim whose eviction was started.
