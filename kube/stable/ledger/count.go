@@ -99,7 +99,7 @@ func (l *Ledger) desiredHealthy(b *Budget, pods []*v1.Pod) int32 {
 	}
 	// An evicted pod is missing until its controller replaces it, so a scale outlasts its pods.
 	s := l.scales[b.Name()]
-	if replicas := leastReplicas(pods); replicas >= s.replicas {
+	if replicas := l.leastReplicas(pods); replicas >= s.replicas {
 		s = scale{replicas: replicas}
 	} else if s.until.IsZero() {
 		s.until = l.now().Add(Doubt)
@@ -126,13 +126,16 @@ func (l *Ledger) desiredHealthy(b *Budget, pods []*v1.Pod) int32 {
 
 // leastReplicas returns how many replicas the pods' controllers want at least. A Deployment counts
 // with its largest ReplicaSet, because a rollout's surge is not part of its scale.
-func leastReplicas(pods []*v1.Pod) int32 {
+func (l *Ledger) leastReplicas(pods []*v1.Pod) int32 {
 	type workload struct{ kind, name string }
 	byController, byWorkload := map[types.UID]int32{}, map[workload]int32{}
 	for _, pod := range pods {
 		owner := metav1.GetControllerOfNoCopy(pod)
 		// Only a StatefulSet waits for a terminating pod before it replaces it.
 		if owner == nil || finished(pod) || pod.DeletionTimestamp != nil && owner.Kind != "StatefulSet" {
+			continue
+		}
+		if replicas, shrinking := l.shrinkingTo(pod.Namespace, owner); shrinking && byController[owner.UID] >= replicas {
 			continue
 		}
 		byController[owner.UID]++
@@ -144,6 +147,13 @@ func leastReplicas(pods []*v1.Pod) int32 {
 		sum += n
 	}
 	return sum
+}
+
+func (l *Ledger) shrinkingTo(namespace string, owner *metav1.OwnerReference) (replicas int32, shrinking bool) {
+	if source, ok := l.source.(ShrinkingSource); ok && owner.Kind == "StatefulSet" {
+		return source.ShrinkingTo(namespace, owner)
+	}
+	return 0, false
 }
 
 func finished(pod *v1.Pod) bool {

@@ -17,6 +17,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -33,6 +34,15 @@ type Source interface {
 	Indexed(key string) []*v1.Pod
 	// Evicting reports a pod whose eviction is decided, for callers that make no [Reservation].
 	Evicting(*v1.Pod) bool
+}
+
+// A ShrinkingSource is a Source that knows StatefulSets too. Without that, the pods that a shrinking
+// StatefulSet has yet to remove count as replicas that its PDB needs.
+type ShrinkingSource interface {
+	Source
+	// ShrinkingTo returns the replicas of a StatefulSet that is being scaled down, or else false.
+	// Call [Ledger.RecountNamespace] when the answer changes.
+	ShrinkingTo(namespace string, set *metav1.OwnerReference) (replicas int32, shrinking bool)
 }
 
 // A Ledger corrects the PDBs of a source. It is safe for concurrent use.
@@ -92,6 +102,15 @@ func (l *Ledger) Recount(pod *v1.Pod) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.invalidate(pod)
+}
+
+// RecountNamespace takes note that [ShrinkingSource.ShrinkingTo] has changed for a StatefulSet.
+func (l *Ledger) RecountNamespace(namespace string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, b := range l.budgets.byNamespace[namespace] {
+		l.stale[b] = true
+	}
 }
 
 func countsAlike(a, b *v1.Pod) bool {

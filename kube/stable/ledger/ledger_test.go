@@ -362,3 +362,34 @@ func TestAdmittedVictimIsNotChargedTwice(t *testing.T) {
 	w.changePod(3, unready)
 	violations("the PDB needs the pod by now", 1)
 }
+
+// shrinker is a world whose StatefulSet is being scaled down, unless to is zero.
+type shrinker struct {
+	*world
+	to int32
+}
+
+func (s *shrinker) ShrinkingTo(string, *metav1.OwnerReference) (int32, bool) { return s.to, s.to > 0 }
+
+// The status is that of two replicas, of which one may be unavailable, and the fifth pod terminates.
+func TestShrinkingStatefulSet(t *testing.T) {
+	w := newWorld(t)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) {
+		b.Spec.MaxUnavailable = new(intstr.FromInt32(1))
+		b.Status = policyv1.PodDisruptionBudgetStatus{
+			ExpectedPods: 2, DesiredHealthy: 1, CurrentHealthy: 4, DisruptionsAllowed: 3,
+		}
+	})
+	for _, pod := range w.pod {
+		pod.OwnerReferences = []metav1.OwnerReference{{Kind: "StatefulSet", Name: "web", UID: "web", Controller: new(true)}}
+	}
+	w.changePod(4, terminate)
+	w.want("without StatefulSets the status may be behind a scale-up", 0)
+
+	source := &shrinker{w, 2}
+	w.Ledger = New(source, w.now)
+	w.want("it shrinks", 3)
+	source.to = 0
+	w.RecountNamespace("ns")
+	w.want("it is scaled up again, which the status does not show", 0)
+}

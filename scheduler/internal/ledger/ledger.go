@@ -7,10 +7,13 @@ import (
 	"sync"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/informers"
+	appslisters "k8s.io/client-go/listers/apps/v1"
 	corelisters "k8s.io/client-go/listers/core/v1"
 	policylisters "k8s.io/client-go/listers/policy/v1"
 	"k8s.io/client-go/tools/cache"
@@ -21,7 +24,8 @@ import (
 // Shared is the ledger of all profiles of a scheduler. It is safe for concurrent use.
 type Shared struct {
 	*ledger.Ledger
-	pods cache.SharedIndexInformer
+	factory informers.SharedInformerFactory
+	source  *source
 
 	mu      sync.Mutex
 	enabled bool
@@ -32,8 +36,9 @@ var shared sync.Map // informers.SharedInformerFactory to *Shared
 // For returns the ledger of the scheduler that owns the informers.
 func For(ctx context.Context, factory informers.SharedInformerFactory) *Shared {
 	pods := factory.Core().V1().Pods()
-	from := source{pods.Informer(), pods.Lister(), factory.Policy().V1().PodDisruptionBudgets().Lister()}
-	l, found := shared.LoadOrStore(factory, &Shared{Ledger: ledger.New(from, time.Now), pods: pods.Informer()})
+	pdbs := factory.Policy().V1().PodDisruptionBudgets()
+	from := &source{informer: pods.Informer(), pods: pods.Lister(), pdbs: pdbs.Lister()}
+	l, found := shared.LoadOrStore(factory, &Shared{Ledger: ledger.New(from, time.Now), factory: factory, source: from})
 	if !found {
 		context.AfterFunc(ctx, func() { shared.Delete(factory) })
 	}
@@ -50,15 +55,24 @@ func (l *Shared) Enable() error {
 		return nil
 	}
 	keys := func(object any) ([]string, error) { return ledger.IndexKeys(podOf(object)), nil }
-	if err := l.pods.AddIndexers(cache.Indexers{byLabel: keys}); err != nil {
+	if err := l.source.informer.AddIndexers(cache.Indexers{byLabel: keys}); err != nil {
 		return fmt.Errorf("indexing pods: %w", err)
 	}
-	if _, err := l.pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
+	if _, err := l.source.informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(pod any) { l.PodChanged(nil, podOf(pod)) },
 		UpdateFunc: func(old, pod any) { l.PodChanged(podOf(old), podOf(pod)) },
 		DeleteFunc: func(old any) { l.PodChanged(podOf(old), nil) },
 	}); err != nil {
 		return fmt.Errorf("watching pods: %w", err)
+	}
+	sets := l.factory.Apps().V1().StatefulSets()
+	l.source.sets = sets.Lister()
+	if _, err := sets.Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{UpdateFunc: func(before, after any) {
+		if set := after.(*appsv1.StatefulSet); shrinks(set) || shrinks(before.(*appsv1.StatefulSet)) {
+			l.RecountNamespace(set.Namespace)
+		}
+	}}); err != nil {
+		return fmt.Errorf("watching StatefulSets: %w", err)
 	}
 	l.enabled = true
 	return nil
@@ -83,19 +97,20 @@ type source struct {
 	informer cache.SharedIndexInformer
 	pods     corelisters.PodLister
 	pdbs     policylisters.PodDisruptionBudgetLister
+	sets     appslisters.StatefulSetLister // set by Enable
 }
 
-func (s source) PDBs() []*policyv1.PodDisruptionBudget {
+func (s *source) PDBs() []*policyv1.PodDisruptionBudget {
 	pdbs, _ := s.pdbs.List(labels.Everything()) // listers of informers do not fail
 	return pdbs
 }
 
-func (s source) Pod(namespace, name string) *v1.Pod {
+func (s *source) Pod(namespace, name string) *v1.Pod {
 	pod, _ := s.pods.Pods(namespace).Get(name) // nil if it is not found
 	return pod
 }
 
-func (s source) Indexed(key string) []*v1.Pod {
+func (s *source) Indexed(key string) []*v1.Pod {
 	objects, _ := s.informer.GetIndexer().ByIndex(byLabel, key) // Enable added the index
 	pods := make([]*v1.Pod, len(objects))
 	for i, object := range objects {
@@ -104,4 +119,17 @@ func (s source) Indexed(key string) []*v1.Pod {
 	return pods
 }
 
-func (source) Evicting(*v1.Pod) bool { return false }
+func (*source) Evicting(*v1.Pod) bool { return false }
+
+func (s *source) ShrinkingTo(namespace string, owner *metav1.OwnerReference) (int32, bool) {
+	set, err := s.sets.StatefulSets(namespace).Get(owner.Name)
+	if err != nil || set.UID != owner.UID || !shrinks(set) {
+		return 0, false
+	}
+	return *set.Spec.Replicas, true
+}
+
+// shrinks asks the status too, so that an informer that is behind a scale-up lowers no scale.
+func shrinks(set *appsv1.StatefulSet) bool {
+	return set.Spec.Replicas != nil && set.Status.Replicas > *set.Spec.Replicas
+}
