@@ -1,6 +1,9 @@
 package stable
 
 import (
+	"maps"
+	"slices"
+
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -12,8 +15,8 @@ import (
 //
 // Where pods alone define a group, by labels for instance, the hook returns that group. It gets the
 // pod's namespace, becomes the pod's Group, and exists for as long as it has pods, which should all
-// return the same. For a group that has an object of its own, set Group, return nil, and see
-// [Follow].
+// return the same. If the priorities differ, the highest counts. For a group that has an object of
+// its own, set Group, return nil, and see [Follow].
 type PodHook func(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error)
 
 // convert converts a pod and applies the hook, which may be nil.
@@ -64,33 +67,60 @@ func (t *Tracker) UseCustomGroups() error {
 
 // podGroups are the groups that a hook has defined.
 type podGroups struct {
-	of      map[key]types.NamespacedName // by pod
-	members map[types.NamespacedName]int
+	of         map[key]*preemption.PodGroup           // as the hook has returned it for each pod
+	priorities map[types.NamespacedName]map[int32]int // how many members give each
 }
 
 func newPodGroups() podGroups {
-	return podGroups{map[key]types.NamespacedName{}, map[types.NamespacedName]int{}}
+	return podGroups{map[key]*preemption.PodGroup{}, map[types.NamespacedName]map[int32]int{}}
 }
 
 // set makes a pod a member of the group, or of none. A group goes with its last member.
 func (g podGroups) set(c *preemption.Cluster, pod key, group *preemption.PodGroup) error {
-	old, had := g.of[pod]
+	old := g.of[pod]
+	g.count(old, -1)
+	g.count(group, 1)
+	if err := g.apply(c, group); err != nil {
+		g.count(group, -1)
+		g.count(old, 1)
+		return err
+	}
 	if group == nil {
 		delete(g.of, pod)
 	} else {
-		if err := c.SetPodGroup(group); err != nil {
-			return err
-		}
-		g.of[pod] = groupName(group)
-		g.members[groupName(group)]++
+		g.of[pod] = group
 	}
-	if !had {
+	if old != nil && group != nil && groupName(old) == groupName(group) {
 		return nil
 	}
-	g.members[old]--
-	if g.members[old] > 0 {
+	return g.apply(c, old)
+}
+
+func (g podGroups) count(group *preemption.PodGroup, n int) {
+	if group == nil {
+		return
+	}
+	name := groupName(group)
+	if g.priorities[name] == nil {
+		g.priorities[name] = map[int32]int{}
+	}
+	g.priorities[name][group.Priority] += n
+	maps.DeleteFunc(g.priorities[name], func(_ int32, members int) bool { return members == 0 })
+	if len(g.priorities[name]) == 0 {
+		delete(g.priorities, name)
+	}
+}
+
+// apply gives the cluster the group at its members' highest priority, or removes it if it has none.
+func (g podGroups) apply(c *preemption.Cluster, group *preemption.PodGroup) error {
+	if group == nil {
 		return nil
 	}
-	delete(g.members, old)
-	return c.RemovePodGroup(old.Namespace, old.Name)
+	priorities := slices.Collect(maps.Keys(g.priorities[groupName(group)]))
+	if len(priorities) == 0 {
+		return c.RemovePodGroup(group.Namespace, group.Name)
+	}
+	highest := *group
+	highest.Priority = slices.Max(priorities)
+	return c.SetPodGroup(&highest)
 }

@@ -45,7 +45,7 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 		return preemption.ClusterState{}, err
 	}
 	converter := Converter{Release: release, Classes: NewPriorityClasses(o.PriorityClasses), Newer: o.Newer}
-	defined := make(map[types.NamespacedName]bool)
+	defined := make(map[types.NamespacedName]*preemption.PodGroup)
 	var errs []error
 	known := make(map[string]bool, len(o.Nodes))
 	for _, n := range o.Nodes {
@@ -59,8 +59,13 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 		}
 		pod, group, err := o.Hook.convert(converter, p)
 		s.Pods, errs = list.Collect(s.Pods, pod, errs, err)
-		if group != nil && !defined[groupName(group)] {
-			defined[groupName(group)] = true
+		if group == nil {
+			continue
+		}
+		if first := defined[groupName(group)]; first != nil {
+			first.Priority = max(first.Priority, group.Priority)
+		} else {
+			defined[groupName(group)] = group
 			s.PodGroups = append(s.PodGroups, group)
 		}
 	}

@@ -134,3 +134,34 @@ func TestFollow(t *testing.T) {
 		t.Errorf("pending %v, %v; want the job", pending, tracker.Err())
 	}
 }
+
+// In whichever order a new process hears of a launcher and its worker.
+func TestGroupHasItsHighestPriority(t *testing.T) {
+	hook := func(_ *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error) {
+		return &preemption.PodGroup{Name: "gang", Priority: pod.Priority}, nil
+	}
+	launcher, worker := podOn("", "launcher", 9), podOn("", "worker", 1)
+	for _, pods := range [][]*v1.Pod{{launcher, worker}, {worker, launcher}} {
+		state, err := (&stable.Objects{Pods: pods, Hook: hook}).State(preemption.Release134)
+		if err != nil || len(state.PodGroups) != 1 || state.PodGroups[0].Priority != 9 {
+			t.Errorf("State has the groups %v: %v", state.PodGroups, err)
+		}
+		tracker := trackerOf(t)
+		tracker.SetPodHook(hook)
+		want := func(when string, priority int32) {
+			t.Helper()
+			tracker.Do(func(c *preemption.Cluster) {
+				if got := c.State().PodGroups[0].Priority; got != priority {
+					t.Errorf("%s: priority %d, want %d", when, got, priority)
+				}
+			})
+		}
+		tracker.OnAdd(pods[0], true)
+		tracker.OnAdd(pods[1], true)
+		want("with both", 9)
+		tracker.OnUpdate(worker, worker.DeepCopy())
+		want("after an update of the worker", 9)
+		tracker.OnDelete(launcher)
+		want("without the launcher", 1)
+	}
+}
