@@ -8,7 +8,9 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -63,29 +65,43 @@ func Feed(ctx context.Context, c kubernetes.Interface, tracker *stable.Tracker) 
 
 // Evict marks a victim as preempted and deletes it. Like kube-scheduler it does not use the
 // Eviction API, so PDBs count only as far as the decision has counted them. A victim that is
-// already gone is no error, and a new pod of the same name is left alone. The preemptor may be nil.
+// already gone is no error, and a new pod of the same name is left alone. After a failure it takes
+// the mark back. The preemptor may be nil.
 func Evict(ctx context.Context, c kubernetes.Interface, victim, preemptor *preemption.Pod) error {
 	message := "preempted"
 	if preemptor != nil {
 		message += " for pod " + preemptor.String()
 	}
 	pods, uid := c.CoreV1().Pods(victim.Namespace), types.UID(victim.UID)
-	err := patchStatus(ctx, c, victim, "", status{Conditions: []v1.PodCondition{{
-		Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler,
-		Message: message, LastTransitionTime: metav1.Now(),
-	}}})
+	err := patchStatus(ctx, c, victim, "", disruption(v1.ConditionTrue, message))
 	if err == nil {
 		err = pods.Delete(ctx, victim.Name, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}})
 	}
 	if err == nil {
 		return nil
 	}
-	// A request that failed may have been carried out.
+	// A request that failed may have been carried out. The context's end may be why it failed.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTime)
+	defer cancel()
 	now, getErr := pods.Get(ctx, victim.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(getErr) || getErr == nil && (now.UID != uid || now.DeletionTimestamp != nil) {
 		return nil
 	}
+	if getErr == nil && stable.Preempted(now) {
+		reset := disruption(v1.ConditionFalse, "the eviction has failed")
+		err = errors.Join(err, patchStatus(ctx, c, victim, now.ResourceVersion, reset))
+	}
 	return fmt.Errorf("evict pod %s: %w", victim, err)
+}
+
+// cleanupTime limits the requests that follow a failed eviction.
+const cleanupTime = 10 * time.Second
+
+func disruption(is v1.ConditionStatus, message string) status {
+	return status{Conditions: []v1.PodCondition{{
+		Type: v1.DisruptionTarget, Status: is, Reason: v1.PodReasonPreemptionByScheduler,
+		Message: message, LastTransitionTime: metav1.Now(),
+	}}}
 }
 
 // Nominate sets a pending pod's nominated node, or clears it if node is "".
