@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -39,36 +40,66 @@ func boundGangs(c *preemption.Cluster) map[string][]*preemption.Pod {
 	return gangs
 }
 
-// preempted looks at the object too: it is marked before it terminates.
-func preempted(pod *preemption.Pod) bool {
-	return pod.Termination == preemption.TerminatingByPreemption || stable.Preempted(stable.PodOf(pod))
+// broken reports whether a member shows that preemption has taken a part of its gang. The condition
+// alone does not: a crash can leave it on a pod that was never deleted.
+func (s *scheduler) broken(member *preemption.Pod) bool {
+	evicted := member.Termination == preemption.TerminatingByPreemption && !stuck(member)
+	return evicted || slices.Contains(s.leftOver, member.UID)
+}
+
+// noteLeftOver remembers the gangs that a failure has broken, since their evicted members may be gone
+// by the next pass.
+func (s *scheduler) noteLeftOver(evicted, spared []*preemption.Pod) {
+	for _, pod := range spared {
+		sameGang := func(other *preemption.Pod) bool { return gangOf(other) == gangOf(pod) }
+		if pod.Group != "" && slices.ContainsFunc(evicted, sameGang) {
+			s.leftOver = append(s.leftOver, pod.UID)
+		}
+	}
 }
 
 func (s *scheduler) decideGang(ctx context.Context, c *preemption.Cluster, pending []*preemption.Pod) (plan, error) {
 	first := pending[0]
 	bound := boundGangs(c)[gangOf(first)]
-	if slices.ContainsFunc(bound, preempted) {
+	if slices.ContainsFunc(bound, s.broken) {
 		return plan{outcome: preemption.OutcomeWaiting}, nil // finishGangs would evict the new members too
 	}
 	missing, err := gangSize(stable.PodOf(first))
 	if err != nil {
 		return plan{}, err
 	}
+	priority := first.Priority // the highest of the pending members
 	for _, member := range bound {
+		priority = max(priority, member.Priority)
 		if member.Termination == preemption.NotTerminating {
 			missing--
 		}
 	}
 	if len(pending) < missing {
-		return plan{outcome: preemption.OutcomeIneligible, why: fmt.Sprintf("gang %s lacks %d pods", first.Group, missing-len(pending))}, nil
+		return giveUpNodes(c, pending, fmt.Sprintf("gang %s lacks %d pods", first.Group, missing-len(pending)))
 	}
 
-	gang := &preemption.Gang{Namespace: first.Namespace, Name: first.Group, Priority: first.Priority, Members: pending, MinCount: max(missing, 1)}
+	gang := &preemption.Gang{
+		Namespace: first.Namespace, Name: first.Group, Priority: priority, Members: pending, MinCount: max(missing, 1),
+	}
 	r, err := s.evaluator.PreemptGroup(ctx, c, gang, preemption.BestPlacement{})
 	if err != nil {
 		return plan{}, err
 	}
-	p := plan{outcome: r.Outcome, victims: r.Delete, released: r.ClearNominations, why: r.Message()}
+	return commitGang(c, r, r.Message())
+}
+
+// giveUpNodes is the plan for a gang that cannot start whatever is evicted.
+func giveUpNodes(c *preemption.Cluster, members []*preemption.Pod, why string) (plan, error) {
+	r := &preemption.GangResult{Outcome: preemption.OutcomeIneligible, Nomination: preemption.ClearNomination}
+	for _, pod := range members {
+		r.Assignments = append(r.Assignments, preemption.Assignment{Pod: pod})
+	}
+	return commitGang(c, r, why)
+}
+
+func commitGang(c *preemption.Cluster, r *preemption.GangResult, why string) (plan, error) {
+	p := plan{outcome: r.Outcome, victims: r.Delete, released: r.ClearNominations, why: why}
 	for _, a := range r.Assignments {
 		if a.Node != nil {
 			p.assignments = append(p.assignments, a)
@@ -79,14 +110,35 @@ func (s *scheduler) decideGang(ctx context.Context, c *preemption.Cluster, pendi
 	return p, c.CommitGroup(r)
 }
 
-// finishGangs evicts the rest of every gang that has a preempted member. A crash or a failed request
-// between two evictions leaves such gangs, which hold nodes and do no work.
+// bindGang nominates all members first, so that after a failure no lower pod takes the others' nodes.
+func (s *scheduler) bindGang(ctx context.Context, members []preemption.Assignment) error {
+	if err := s.nominate(ctx, members); err != nil {
+		return errors.Join(err, s.keepNodes(members))
+	}
+	for i, a := range members {
+		if err := s.bind(ctx, a); err != nil {
+			return errors.Join(err, s.keepNodes(members[i:]))
+		}
+	}
+	return nil
+}
+
+// keepNodes nominates pods in the tracker, for the rest of a pass that informers are behind.
+func (s *scheduler) keepNodes(members []preemption.Assignment) (err error) {
+	s.tracker.Do(func(c *preemption.Cluster) {
+		err = c.CommitGroup(&preemption.GangResult{Nomination: preemption.SetNomination, Assignments: members})
+	})
+	return err
+}
+
+// finishGangs evicts the rest of every broken gang. A crash or a failed request between two evictions
+// leaves such gangs, which hold nodes and do no work.
 func (s *scheduler) finishGangs(ctx context.Context) error {
 	var rest preemption.Result
 	var err error
 	s.tracker.Do(func(c *preemption.Cluster) {
 		for _, members := range boundGangs(c) {
-			if !slices.ContainsFunc(members, preempted) {
+			if !slices.ContainsFunc(members, s.broken) {
 				continue
 			}
 			for _, pod := range members {
@@ -101,5 +153,9 @@ func (s *scheduler) finishGangs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.evict(ctx, rest.Delete, nil)
+	s.leftOver = nil
+	if err = s.evict(ctx, rest.Delete, nil); err != nil {
+		s.noteLeftOver(rest.Delete, rest.Delete) // each of their gangs is broken
+	}
+	return err
 }

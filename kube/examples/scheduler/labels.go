@@ -20,7 +20,8 @@ const (
 	unlabelled = "(unlabelled)"
 )
 
-// readGang is the tracker's hook. A running gang is evicted whole or not at all.
+// readGang is the tracker's hook. A running gang is evicted whole or not at all. The tracker gives it
+// its members' highest priority, at which its nominations hold, also after a restart.
 func readGang(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error) {
 	name := object.Labels[gangLabel]
 	if name == "" {

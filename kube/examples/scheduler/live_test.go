@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"example.com/preemption/internal/testkit/controlplane"
@@ -24,8 +25,9 @@ import (
 
 // A world is a control plane with nodes that take one pod each.
 type world struct {
-	t   *testing.T
-	api kubernetes.Interface
+	t      *testing.T
+	api    kubernetes.Interface
+	config *rest.Config // the scheduler's
 }
 
 func (w world) check(_ any, err error) {
@@ -43,7 +45,7 @@ func newWorld(t *testing.T, nodes int) world {
 		t.Fatal(err)
 	}
 	config.QPS = -1
-	w := world{t, kubernetes.NewForConfigOrDie(config)}
+	w := world{t, kubernetes.NewForConfigOrDie(config), config}
 	w.check(w.api.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 9}, metav1.CreateOptions{}))
 	for i := range nodes {
 		w.check(w.api.CoreV1().Nodes().Create(t.Context(), fixture.NodeWith(fmt.Sprint("n", i), "cpu", "4", "pods", "9"), metav1.CreateOptions{}))
@@ -70,6 +72,19 @@ func (w world) add(app string, n int, pending, gang bool) {
 	}
 }
 
+// addLow creates n pending pods of the lowest priority.
+func (w world) addLow(app string, n int) {
+	for i := range n {
+		p := fixture.PodOn("", fmt.Sprint(app, "-", i), 0, "cpu", "4")
+		p.UID, p.Labels = "", map[string]string{"app": app}
+		p.Spec.Priority, p.Spec.SchedulerName, p.Spec.Containers[0].Image = nil, "test", "none"
+		w.check(w.api.CoreV1().Pods("default").Create(w.t.Context(), p, metav1.CreateOptions{}))
+	}
+}
+
+const preemptedStatus = `{"status": {"conditions": [
+	{"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler"}]}}`
+
 func (w world) patch(pod, patch string) {
 	w.check(w.api.CoreV1().Pods("default").Patch(w.t.Context(), pod, types.StrategicMergePatchType, []byte(patch), metav1.PatchOptions{}, "status"))
 }
@@ -77,7 +92,7 @@ func (w world) patch(pod, patch string) {
 // start runs a scheduler until the function that it returns is called.
 func (w world) start() (stop func()) {
 	ctx, cancel := context.WithCancel(w.t.Context())
-	s, err := newScheduler(ctx, w.api, "test", nil, slog.New(slog.DiscardHandler))
+	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(w.config), "test", nil, slog.New(slog.DiscardHandler))
 	w.check(s, err)
 	done := make(chan struct{})
 	go func() {
@@ -145,7 +160,8 @@ func TestBurstKeepsThePDB(t *testing.T) {
 func TestGangs(t *testing.T) {
 	w := newWorld(t, 3)
 	w.add("broken", 3, false, true)
-	w.patch("broken-1", `{"status": {"conditions": [{"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler"}]}}`)
+	w.patch("broken-1", preemptedStatus)
+	w.check(nil, w.api.CoreV1().Pods("default").Delete(t.Context(), "broken-1", metav1.DeleteOptions{}))
 	defer w.start()()
 	// Only the marked pods tell the scheduler of the broken gang, so they get a grace period.
 	controlplane.Await(t, time.Minute, "the whole gang to terminate", func() bool {

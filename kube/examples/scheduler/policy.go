@@ -2,8 +2,11 @@ package main
 
 import (
 	"cmp"
+	"slices"
+	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/kube/stable"
 )
 
 func newEvaluator() *preemption.Evaluator {
@@ -11,7 +14,17 @@ func newEvaluator() *preemption.Evaluator {
 		Filters: append(preemption.DefaultFilters(), reservedNodes),
 		Orders:  []preemption.Order{preemption.LowestHighestPriority, preemption.FewestPods, fewestUnowned},
 		Budgets: preemption.BudgetsRespected,
+		Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+			return !slices.ContainsFunc(v.Pods, stuck)
+		},
 	}
+}
+
+// stuck reports a pod whose grace period is long over. Waiting for a terminating victim costs
+// nothing, so preemptors would choose it again and again.
+func stuck(pod *preemption.Pod) bool {
+	graceEnds := stable.PodOf(pod).DeletionTimestamp
+	return graceEnds != nil && time.Since(graceEnds.Time) > 2*time.Minute
 }
 
 // reservedNodes keeps a node with this label for the namespace that the label names.

@@ -20,6 +20,9 @@ type scheduler struct {
 	tracker   *stable.Tracker
 	evaluator *preemption.Evaluator
 	log       *slog.Logger
+
+	// leftOver has the UIDs of pods whose eviction has failed after their gang had lost a member.
+	leftOver []string
 }
 
 const (
@@ -83,13 +86,18 @@ func (s *scheduler) schedule(ctx context.Context, pods []*preemption.Pod) error 
 	}
 	switch p.outcome {
 	case preemption.OutcomeFits:
-		return s.bind(ctx, p)
+		if pods[0].Group == "" {
+			err = s.bind(ctx, p.assignments[0])
+		} else {
+			err = s.bindGang(ctx, p.assignments)
+		}
 	case preemption.OutcomePreempt:
-		return s.preempt(ctx, p)
+		err = s.preempt(ctx, p)
 	case preemption.OutcomeIneligible, preemption.OutcomeUnhelpful:
-		return s.giveUp(ctx, pods, p)
+		err = s.giveUp(ctx, pods, p.why)
 	}
-	return nil // the victims are still terminating
+	// Even a pod that fits may need the quota of nominated pods.
+	return errors.Join(err, s.release(ctx, p.released))
 }
 
 func (s *scheduler) decide(ctx context.Context, c *preemption.Cluster, pod *preemption.Pod) (plan, error) {
@@ -111,35 +119,41 @@ func (s *scheduler) decide(ctx context.Context, c *preemption.Cluster, pod *pree
 	return p, c.Commit(r)
 }
 
-func (s *scheduler) bind(ctx context.Context, p plan) error {
-	for _, a := range p.assignments {
-		if err := s.tracker.Assume(a.Pod, a.Node.Name); err != nil {
-			return err
-		}
-		if err := client.Bind(ctx, s.clientset, a.Pod, a.Node.Name); err != nil {
-			s.tracker.Forget(a.Pod)
-			return err
-		}
-		s.log.Info("bound", "pod", a.Pod, "node", a.Node.Name)
+func (s *scheduler) bind(ctx context.Context, a preemption.Assignment) error {
+	if err := s.tracker.Assume(a.Pod, a.Node.Name); err != nil {
+		return err
 	}
+	if err := client.Bind(ctx, s.clientset, a.Pod, a.Node.Name); err != nil {
+		s.tracker.Forget(a.Pod)
+		return err
+	}
+	s.log.Info("bound", "pod", a.Pod, "node", a.Node.Name)
 	return nil
 }
 
 func (s *scheduler) preempt(ctx context.Context, p plan) error {
-	// Nominations come first: they hold the nodes, also across a restart.
-	for _, a := range p.assignments {
+	if err := s.nominate(ctx, p.assignments); err != nil {
+		s.tracker.Forget(p.victims...)
+		return err
+	}
+	return s.evict(ctx, p.victims, p.assignments[0].Pod)
+}
+
+// nominate holds the nodes, also across a restart.
+func (s *scheduler) nominate(ctx context.Context, assignments []preemption.Assignment) error {
+	for _, a := range assignments {
 		if err := client.Nominate(ctx, s.clientset, a.Pod, a.Node.Name); err != nil {
-			s.tracker.Forget(p.victims...)
 			return err
 		}
 	}
-	return errors.Join(s.evict(ctx, p.victims, p.assignments[0].Pod), s.release(ctx, p.released))
+	return nil
 }
 
 func (s *scheduler) evict(ctx context.Context, victims []*preemption.Pod, preemptor *preemption.Pod) error {
 	for i, victim := range victims {
 		if err := client.Evict(ctx, s.clientset, victim, preemptor); err != nil {
 			s.tracker.Forget(victims[i:]...) // or the preemptor would wait for them for ever
+			s.noteLeftOver(victims[:i], victims[i:])
 			return err
 		}
 		s.log.Info("evicted", "victim", victim)
@@ -155,10 +169,10 @@ func (s *scheduler) release(ctx context.Context, pods []*preemption.Pod) error {
 	return errors.Join(errs...)
 }
 
-func (s *scheduler) giveUp(ctx context.Context, pods []*preemption.Pod, p plan) error {
+func (s *scheduler) giveUp(ctx context.Context, pods []*preemption.Pod, why string) error {
 	var errs []error
 	for _, pod := range pods {
-		errs = append(errs, client.MarkUnschedulable(ctx, s.clientset, pod, p.why))
+		errs = append(errs, client.MarkUnschedulable(ctx, s.clientset, pod, why))
 	}
-	return errors.Join(append(errs, s.release(ctx, p.released))...)
+	return errors.Join(errs...)
 }

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption/internal/testkit/controlplane"
+	"example.com/preemption/kube/stable"
+)
+
+// failing makes those of the scheduler's requests fail for which fails returns true.
+func (w world) failing(fails func(*http.Request) bool) {
+	w.config.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			if fails(r) {
+				return nil, errors.New("injected")
+			}
+			return next.RoundTrip(r)
+		})
+	})
+}
+
+func (w world) count(app string, test func(v1.Pod) bool) int {
+	pods, err := w.api.CoreV1().Pods("default").List(w.t.Context(), metav1.ListOptions{LabelSelector: "app=" + app})
+	w.check(pods, err)
+	return len(slices.DeleteFunc(pods.Items, func(p v1.Pod) bool { return !test(p) }))
+}
+
+func (w world) remove(pod string) {
+	w.check(nil, w.api.CoreV1().Pods("default").Delete(w.t.Context(), pod, *metav1.NewDeleteOptions(0)))
+}
+
+func nominated(p v1.Pod) bool { return p.Status.NominatedNodeName != "" }
+
+func TestGangStartsWholeAfterAFailedBinding(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("train", 3, true, true)
+	w.addLow("web", 3)
+	var failures, overtakers atomic.Int32
+	w.failing(func(r *http.Request) bool {
+		if strings.Contains(r.URL.Path, "/web-") && strings.HasSuffix(r.URL.Path, "/binding") {
+			overtakers.Add(1)
+		}
+		return strings.HasSuffix(r.URL.Path, "/train-1/binding") && failures.Add(1) <= 2
+	})
+	defer w.start()()
+	w.await(map[string]int{"train": 3}, map[string]int{"web": 3})
+	if n := overtakers.Load(); n > 0 {
+		t.Errorf("%d lower pods were bound in between", n)
+	}
+}
+
+func TestGangStaysWholeAfterAFailedEviction(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("train", 3, false, true)
+	w.add("api", 1, true, false)
+	var failures atomic.Int32
+	var recovered atomic.Bool
+	w.failing(func(r *http.Request) bool {
+		return r.Method == http.MethodDelete && !recovered.Load() && failures.Add(1) > 0
+	})
+	stop := w.start()
+	controlplane.Await(t, time.Minute, "a failure", func() bool { return failures.Load() > 0 })
+	w.remove("api-0")
+	w.addLow("first", 1) // once it has been tried, the scheduler knows that the preemptor is gone
+	w.await(map[string]int{"train": 3}, map[string]int{"first": 1})
+	if n := w.count("train", func(p v1.Pod) bool { return stable.Preempted(&p) }); n > 0 {
+		t.Errorf("%d members keep preemption's condition", n)
+	}
+	stop()
+
+	// A crash between the condition and the deletion.
+	w.patch("train-0", preemptedStatus)
+	recovered.Store(true)
+	defer w.start()()
+	w.addLow("second", 1)
+	w.await(map[string]int{"train": 3}, map[string]int{"first": 1, "second": 1})
+}
+
+func TestBrokenGangIsFinishedAfterItsVictimHasGone(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("train", 3, false, true)
+	w.add("api", 1, true, false)
+	var deletions atomic.Int32
+	var recovered atomic.Bool
+	w.failing(func(r *http.Request) bool {
+		return r.Method == http.MethodDelete && deletions.Add(1) > 1 && !recovered.Load()
+	})
+	defer w.start()()
+	controlplane.Await(t, time.Minute, "a failure", func() bool { return deletions.Load() > 1 })
+	w.remove("api-0")
+	w.await(map[string]int{"train": 2}, nil)
+	w.addLow("first", 1)
+	w.await(map[string]int{"train": 2, "first": 1}, nil)
+	recovered.Store(true)
+	w.await(map[string]int{"first": 1}, nil)
+}
+
+func TestGangThatLacksAMemberGivesUpItsNodes(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("batch", 3, false, false)
+	w.add("train", 3, true, true)
+	defer w.start()()
+	controlplane.Await(t, time.Minute, "the victims to terminate", func() bool {
+		return w.count("batch", func(p v1.Pod) bool { return p.DeletionTimestamp != nil }) == 3
+	})
+	w.remove("train-2")
+	w.addLow("web", 3)
+	w.await(map[string]int{"web": 3}, map[string]int{"train": 2})
+	controlplane.Await(t, time.Minute, "the nominations to be cleared", func() bool {
+		return w.count("train", nominated) == 0
+	})
+}

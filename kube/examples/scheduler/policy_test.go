@@ -1,0 +1,75 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube/internal/fixture"
+	"example.com/preemption/kube/stable"
+)
+
+// offline returns a scheduler without an API server, with nodes a and b that take one pod each.
+func offline(t *testing.T, pods ...*v1.Pod) *scheduler {
+	tracker, err := stable.NewTracker(preemption.Release134)
+	if err == nil {
+		err = tracker.UseCustomGroups()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	tracker.SetPodHook(readGang)
+	for _, name := range []string{"a", "b"} {
+		tracker.OnAdd(fixture.NodeWith(name, "cpu", "4", "pods", "9"), true)
+	}
+	for _, pod := range pods {
+		tracker.OnAdd(pod, true)
+	}
+	return &scheduler{tracker: tracker, evaluator: newEvaluator(), log: slog.New(slog.DiscardHandler)}
+}
+
+func (s *scheduler) planFor(t *testing.T, name string) (p plan) {
+	s.tracker.Do(func(c *preemption.Cluster) {
+		var err error
+		if pod := c.Pod("default", name); pod.Group == "" {
+			p, err = s.decide(t.Context(), c, pod)
+		} else {
+			p, err = s.decideGang(t.Context(), c, []*preemption.Pod{pod})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
+	return p
+}
+
+func member(pod *v1.Pod, size int) *v1.Pod {
+	pod.Labels = map[string]string{gangLabel: "gang", gangSizeLabel: fmt.Sprint(size)}
+	return pod
+}
+
+func TestStuckVictimIsSpared(t *testing.T) {
+	for overdue, want := range map[time.Duration]string{0: "[]", time.Hour: "[default/running]"} {
+		for _, nominated := range []string{"", "a"} {
+			leaving := fixture.PodOn("a", "leaving", 0, "cpu", "4")
+			leaving.DeletionTimestamp = &metav1.Time{Time: time.Now().Add(-overdue)}
+			leaving.Status.Conditions = []v1.PodCondition{
+				{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler},
+			}
+			alone := fixture.PodOn("", "urgent", 9, "cpu", "4")
+			alone.Status.NominatedNodeName = nominated
+			for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+				s := offline(t, leaving, fixture.PodOn("b", "running", 1, "cpu", "4"), urgent)
+				if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != want {
+					t.Errorf("%v overdue, nominated to %q, labels %v: victims %s, want %s",
+						overdue, nominated, urgent.Labels, got, want)
+				}
+			}
+		}
+	}
+}
