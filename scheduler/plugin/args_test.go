@@ -117,6 +117,44 @@ func TestSavedPolicy(t *testing.T) {
 	newPolicyBench(t, s).wantEvicts(urgent("a"), "n3", "batch")
 }
 
+// The sample of 09f59b0, with every argument turned on, and its overlay for both profiles.
+func TestSavedShadowAndOverlay(t *testing.T) {
+	overlay := Args{Budgets: BudgetsRespected, ViolateBudgetsFromPriority: new(int32(2000000000))}
+	sample := overlay
+	sample.Victims, sample.MinRunTime, sample.Shadow = VictimsBest, "10m", true
+	sample.NeverEvict = &metav1.LabelSelector{MatchLabels: map[string]string{"example.com/never-evict": "true"}}
+	for file, c := range map[string]struct {
+		profiles     int
+		want         Args
+		node, victim string
+	}{
+		"testdata/config-09f59b0.yaml":  {1, sample, "n1", "web-1"},
+		"testdata/replace-09f59b0.yaml": {2, overlay, "n3", "batch"},
+	} {
+		saved, err := options.LoadConfigFromFile(klog.Background(), file)
+		if err != nil || len(saved.Profiles) != c.profiles {
+			t.Fatalf("%s: %v, want %d profiles", file, err, c.profiles)
+		}
+		c.want.complete()
+		for _, profile := range saved.Profiles {
+			i := slices.IndexFunc(profile.PluginConfig, func(c config.PluginConfig) bool { return c.Name == Name })
+			args, err := parseArgs(profile.PluginConfig[i].Args)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if d := cmp.Diff(&c.want, args); d != "" {
+				t.Errorf("%s (- want, + got):\n%s", file, d)
+			}
+			s := guarded()
+			s.args = *args
+			if args.Shadow { // without the unprotected pod, which upstream prefers too
+				s.nodes, s.pods = s.nodes[:2], s.pods[:2]
+			}
+			newPolicyBench(t, s).wantEvicts(urgent("a"), c.node, c.victim)
+		}
+	}
+}
+
 // Predictions read the policy that is enforced.
 func TestShadowEnforcesNoPolicy(t *testing.T) {
 	p, err := PolicyOf(&runtime.Unknown{Raw: []byte("{shadow: true, minRunTime: 1m}")})
