@@ -352,6 +352,17 @@ func (w *world) afresh() *state {
 	return s
 }
 
+// listPending gives the informer the pending pods, from which lost notes are made up.
+func (w *world) listPending() {
+	store := w.factory.Core().V1().Pods().Informer().GetStore()
+	w.fatal(store.Replace(nil, ""))
+	for _, p := range w.pending {
+		listed := *p
+		listed.Name = alias(p) // the store keeps one pod of a name
+		w.fatal(store.Add(&listed))
+	}
+}
+
 // picture is what a cluster holds, in an order of its own.
 type picture struct {
 	Nodes, Pods, Nominations, Budgets, Groups []string
@@ -405,6 +416,7 @@ func TestFollowsEvents(t *testing.T) {
 		if i%50 == 0 { // as on a standby, which keeps only the claims that are in no status yet
 			own := slices.DeleteFunc(w.state.events.take().claims, func(c claim) bool { return c.seen != nil })
 			w.state.events.noted.claims, w.state.events.noted.lost = own, true
+			w.listPending()
 		}
 		before := w.state.cluster
 		w.fatal(w.state.follow(""))
