@@ -7,6 +7,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
@@ -24,8 +25,10 @@ type attempt struct {
 	pod      *v1.Pod
 	statuses fwk.NodeToStatusReader
 	guard    *guard // nil without a policy
+	turn     turn
 
 	decision Decision
+	clearing bool         // the pod's victims are still leaving
 	charged  budgetLister // the budgets that the library charged, in its order
 	message  string       // why preemption does not help, if that is known without a search
 }
@@ -41,21 +44,24 @@ func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
 		return a.shadow()
 	}
 	if a.guard != nil {
-		if node := a.evictions.waitsOn(a.handle, a.pod, a.statuses); node != "" {
-			a.decision.Outcome = Ineligible
+		if node := a.turn.waitsOn(a.statuses); node != "" {
+			a.decision.Outcome, a.clearing = Ineligible, true
 			// Naming the node keeps the nomination even if the pod's status lacks it so far.
 			return framework.NewPostFilterResultWithNominatedNode(node), fwk.NewStatus(fwk.Unschedulable, preemption.ReasonTerminating)
 		}
 	}
-	a.checkRoom(a.pod)
-	if _, status := a.backoffs.active(a.pod); status != nil {
+	a.checkRoom(a.ctx, a.turn.preemptor, a.fitsWithout)
+	if status, _ := a.turn.preemptor.backingOff(); status != nil {
 		a.decision.Outcome = Ineligible
 		return nil, status
+	}
+	if a.turn.phase == phaseWaiting {
+		a.pod = withoutNomination(a.pod)
 	}
 
 	a.decision.Reason = a.decide()
 	if a.decision.Outcome == Preempts {
-		if result, status, agreed := a.evict(); agreed {
+		if result, status, admitted := a.evict(); admitted {
 			return result, status
 		}
 	} else if a.message != "" {
@@ -74,6 +80,39 @@ func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
 	return result, status
 }
 
+// end takes the preemptor to its next phase, and returns what the scheduler is to make of the result.
+func (a *attempt) end(result *fwk.PostFilterResult, status *fwk.Status) (*fwk.PostFilterResult, *fwk.Status) {
+	p := a.turn.preemptor
+	backoff, keepsRoom := p.backingOff()
+	switch {
+	case status.IsSuccess():
+		a.madeRoom(p, result.NominatedNodeName)
+		a.turn.end(phaseClearing, hold{})
+	case backoff != nil:
+		a.decision.HeldBy, status = []Rule{RuleBackoff}, backoff
+		if !keepsRoom && !a.clearing {
+			result = framework.NewPostFilterResultWithNominatedNode("")
+		}
+	case a.clearing:
+		a.turn.end(phaseClearing, hold{})
+	case a.guard == nil:
+		a.turn.end(phaseIdle, hold{})
+	default:
+		node := ""
+		if status.IsRejected() {
+			node = a.nodeToWaitOn()
+		}
+		if node != "" || a.turn.phase == phaseWaiting {
+			result = framework.NewPostFilterResultWithNominatedNode(node)
+		}
+		if held := a.guard.held; len(held.rules) > 0 {
+			a.decision.HeldBy = sets.List(held.rules)
+		}
+		a.holdBack(a.ctx, a.turn, a.guard.held, node != "")
+	}
+	return result, status
+}
+
 // plain returns kube-scheduler's evaluator for the pod as the library read it. It
 // knows nothing of the policy.
 func (a *attempt) plain() *upstream.Evaluator {
@@ -85,15 +124,18 @@ func (a *attempt) plain() *upstream.Evaluator {
 // search leaves the decision to kube-scheduler.
 func (a *attempt) search() (*fwk.PostFilterResult, *fwk.Status) {
 	if a.guard == nil {
-		a.evictions.begin(a.pod.UID, nil)
 		return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 	}
 	a.guard = a.guard.again()
-	return a.guard.search(a.ctx, a.cycle, a.pod, a.statuses)
+	// Where the library found no victims the budgets stay its own, so that finding some is a disagreement.
+	if a.guard.budgets != nil && a.decision.Outcome == Preempts {
+		a.guard.budgets = a.evictions.ledger.Budgets()
+	}
+	return a.guard.search(a.ctx, a.turn.preemptor, a.cycle, a.pod, a.statuses)
 }
 
 // evict has kube-scheduler check the library's decision and, if it agrees, carry it out.
-func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, agreed bool) {
+func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, admitted bool) {
 	decision := &a.decision
 	// The cross-check compares by kube-scheduler's criteria, which custom orders replace.
 	if a.options.CrossCheck && (a.guard == nil || len(a.guard.orders) == 0) {
@@ -102,7 +144,7 @@ func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, agr
 		}
 	}
 	started := time.Now()
-	c := &check{Interface: a.evaluator.Interface, d: a.Decider, guard: a.guard, want: decision}
+	c := &check{Interface: a.evaluator.Interface, d: a.Decider, owner: a.turn.preemptor, guard: a.guard, want: decision}
 	e := a.plain()
 	e.Interface, e.PdbLister = c, a.charged
 	result, status = e.Preempt(a.ctx, a.cycle, a.pod, narrowed{a.statuses, decision.Node})
@@ -110,12 +152,12 @@ func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, agr
 	if !status.IsSuccess() && c.reservation != nil {
 		c.reservation.Cancel()
 	}
-	if !c.agreed {
+	if c.agreement != Agreed {
 		decision.Agreement = c.agreement
 		klog.FromContext(a.ctx).Info("The dry run of the chosen node does not bear the library out", "pod", klog.KObj(a.pod), "node", decision.Node,
 			"agreement", c.agreement, "victims", len(decision.Victims), "violations", decision.Violations, "found", c.found)
 	}
-	return result, status, c.agreed
+	return result, status, c.admitted
 }
 
 // decide brings the state in step and asks the library. It returns why the decision is
@@ -187,7 +229,7 @@ func (a *attempt) ask() error {
 			outcome = Unhelpful
 			nodes = slices.DeleteFunc(slices.Clone(a.state.cluster.Nodes()), func(n *preemption.Node) bool { return !rest.mayHelp(n) })
 		case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
-			outcome = Ineligible
+			outcome, a.clearing = Ineligible, r.Outcome == preemption.OutcomeWaiting
 		default:
 			return fmt.Errorf("outcome %s after the filters have refused the pod everywhere", r.Outcome)
 		}

@@ -57,9 +57,10 @@ func (r podRead) Get(string) (*v1.Pod, error) { return r.pod, nil }
 type check struct {
 	upstream.Interface
 	d           *Decider
+	owner       *preemptor
 	guard       *guard // nil without a policy
 	want        *Decision
-	agreed      bool
+	admitted    bool
 	agreement   Agreement
 	found       string
 	reservation *ledger.Reservation
@@ -75,7 +76,10 @@ func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, p
 	} else {
 		status = c.confirm(ctx, cycle, preemptor, node, potential)
 	}
-	switch {
+	switch refusal := refused(status.AsError()); {
+	case refusal != nil && refusal.late: // a PDB has changed, and the dry run had no objection
+		c.agreement = Agreed
+		return nil, 0, status
 	case !status.IsSuccess():
 		c.agreement, c.found = Refused, status.Message()
 		return nil, 0, status
@@ -88,8 +92,10 @@ func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, p
 	case c.guard == nil:
 		c.reservation, _ = c.d.evictions.reserve(victims, false)
 	}
-	c.d.evictions.begin(preemptor.UID, &round{pods: []*v1.Pod{preemptor}, node: c.want.Node, reservation: c.reservation})
-	c.agreed = true
+	r := c.d.newRound(c.owner, victims, c.reservation)
+	r.node = c.want.Node
+	c.owner.begin(r)
+	c.agreement, c.admitted = Agreed, true
 	return victims, violations, status
 }
 

@@ -16,20 +16,56 @@
 //
 // The package imports neither the registry of plugins nor the plugin
 // DefaultPreemption, so that it can be put into that plugin as well.
+//
+// # A preemptor's states
+//
+// Under a policy each attempt to schedule a pod or pod group leaves it in one of these states. When
+// a state ends, the preemptor is activated for its next attempt.
+//
+//	attempt ─┬─ no victims help ─────────────► idle
+//	         ├─ victims are protected ───────► held
+//	         ├─ only by minRunTime ──────────► waiting
+//	         ├─ victims are admitted ────────► evicting ─┬─ done ────► clearing
+//	         │                                           └─ stopped ─┐
+//	         └─ another scheduler took the room ─────────────────────┴► backing off
+//
+//	state        room             PDB allowance  ends when                     lasts at most
+//	idle         none             none           the cluster changes
+//	held         none             none           the protection may have       as the protection
+//	                                             ended
+//	waiting      nominated        none           a run time is over            30 s, then again
+//	evicting     nominated        all victims'   all are evicted; at a         30 s + 0.1 s a victim
+//	                                             refusal or failure; when
+//	                                             it is no longer pending
+//	clearing     nominated        the evicted    the victims are gone          their grace period
+//	backing off  nominated for    the evicted    the delay is over             10 s; 5 min if the room
+//	             delays to 4 s                                                 was taken
+//
+// Four rules keep the states from blocking each other:
+//
+//   - A waiting preemptor takes no room from one that has made it, nor from an equal that waits, and
+//     its nomination does not make it wait for the victims of others.
+//   - A preemptor that has become clearing is tried again at once, since the queue has dropped its
+//     events while it was evicting.
+//   - However evicting stops, an atomic group that has lost a pod is finished, with a deadline of its
+//     own, unless the rest is protected.
+//   - A victim whose eviction admission has denied three times in a row is passed over, for 30 seconds,
+//     doubling up to five minutes. A preemptor that needs it is held.
+//
+// Without a policy evicting has no deadline, and a failure leads straight to the next attempt, as in
+// kube-scheduler.
 package decide
 
 import (
 	"context"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	fwk "k8s.io/kube-scheduler/framework"
-	"k8s.io/kubernetes/pkg/scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
@@ -66,8 +102,11 @@ type Decider struct {
 	profile   profile
 	policy    Policy
 	evictions evictions
-	held      heldPods
-	backoffs  backoffs
+
+	preemptors preemptors
+	failures   failures
+	siblings   *siblings                 // nil without Enforce
+	unlabelled atomic.Pointer[time.Time] // when neverEvict last ceased to match a bound pod
 
 	warnOfRoles sync.Once
 
@@ -94,8 +133,6 @@ func New(name string, handle fwk.Handle, dryRun upstream.Interface, executor *up
 		options:   options,
 		profile:   profile{handle: handle, features: features},
 		evictions: evictions{executor: executor},
-		held:      heldPods{pods: map[types.UID]heldPod{}},
-		backoffs:  backoffs{pods: map[types.UID]*backoff{}},
 		state:     state,
 	}, nil
 }
@@ -110,28 +147,13 @@ func isDefaultPreemption(dryRun upstream.Interface) bool {
 // Preempt does what Evaluator.Preempt of kube-scheduler does, with the library
 // choosing the node.
 func (d *Decider) Preempt(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
-	began := time.Now()
-	a := &attempt{Decider: d, ctx: ctx, cycle: cycle, pod: pod, statuses: statuses, guard: d.newGuard(pod.Namespace, corev1helpers.PodPriority(pod))}
-	result, status := a.run()
-	held, backingOff := d.backoffs.active(pod)
-	switch {
-	case status.IsSuccess():
-		held = hold{}
-		d.madeRoom(pod, result.NominatedNodeName)
-	case backingOff != nil:
-		status = backingOff
-	case a.guard != nil:
-		held = a.guard.held
-		if node := a.nodeToWaitOn(); node != "" && status.IsRejected() {
-			result = framework.NewPostFilterResultWithNominatedNode(node)
-			held.keepRoom(began)
-		}
-	}
+	a := &attempt{Decider: d, ctx: ctx, cycle: cycle, pod: pod, statuses: statuses,
+		turn: d.preemptors.of(pod.UID, pod).turn(), guard: d.newGuard(pod.Namespace, corev1helpers.PodPriority(pod))}
+	result, status := a.end(a.run())
 	d.nominated(pod, result)
-	if len(held.rules) > 0 {
-		a.decision.HeldBy = sets.List(held.rules)
+	if result != nil && result.NominatedNodeName == "" {
+		d.madeRoom(a.turn.preemptor) // none: it has given it up
 	}
-	d.setHold(ctx, held, began, pod)
 	if d.options.Observe != nil {
 		d.options.Observe(a.decision)
 	}

@@ -31,7 +31,7 @@ func (r *round) checked(ctx context.Context, victim *v1.Pod) (ledger.Outcome, er
 	}
 	if r.d.handle.GetWaitingPod(pod.UID) != nil || r.d.handle.GetPodInPreBind(pod.UID) != nil {
 		if err := r.checkRules(ctx, pod); err != nil {
-			r.fail(ctx, err)
+			r.stop(err)
 			return ledger.Stayed, err
 		}
 		return r.asUpstream(ctx, victim) // it stops the binding
@@ -46,12 +46,12 @@ func (r *round) checked(ctx context.Context, victim *v1.Pod) (ledger.Outcome, er
 			break
 		}
 		if !outdated(err) || try == conflicts {
-			r.fail(ctx, err)
+			r.stop(err)
 			return r.afterFailure(ctx, pod, err), err
 		}
 		latest, outcome := r.readBack(ctx, pod)
 		if outcome == ledger.Unknown {
-			r.fail(ctx, err)
+			r.stop(err)
 			return outcome, err
 		}
 		if outcome == ledger.Evicted {
@@ -64,11 +64,6 @@ func (r *round) checked(ctx context.Context, victim *v1.Pod) (ledger.Outcome, er
 
 // outdated reports whether a request has failed only because the pod has changed.
 func outdated(err error) bool { return apierrors.IsConflict(err) && !denied(err) }
-
-// denied reports an admission webhook's or policy's no. They choose the code, so only the text tells.
-func denied(err error) bool {
-	return strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
-}
 
 func (r *round) gone(ctx context.Context, pod *v1.Pod) bool {
 	_, outcome := r.readBack(ctx, pod)
@@ -112,7 +107,7 @@ func (r *round) cachedBudgets(pod *v1.Pod) []*ledger.Budget {
 var errNotServed = errors.New("the Eviction API cannot serve")
 
 func (r *round) throughAPI(ctx context.Context, pod *v1.Pod, budget *ledger.Budget) error {
-	err := r.d.handle.ClientSet().CoreV1().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
+	err := r.d.client().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
 		DeleteOptions: new(onlyVersion(pod)),
 	})
@@ -146,7 +141,7 @@ func (r *round) markAndDelete(ctx context.Context, pod *v1.Pod, underBudget bool
 			return err
 		}
 	}
-	return r.d.handle.ClientSet().CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, onlyVersion(pod))
+	return r.d.client().Pods(pod.Namespace).Delete(ctx, pod.Name, onlyVersion(pod))
 }
 
 func onlyVersion(pod *v1.Pod) metav1.DeleteOptions {
@@ -168,6 +163,9 @@ func (r *round) afterFailure(ctx context.Context, pod *v1.Pod, cause error) ledg
 	case outcome == ledger.Evicted && !refused && latest != nil && slices.ContainsFunc(latest.Status.Conditions, disrupted):
 		r.restoreCondition(ctx, latest)
 		r.announce(ctx, latest)
+	}
+	if outcome == ledger.Stayed && errors.Is(cause, context.Canceled) { // the API server may still be at it
+		return ledger.Unknown
 	}
 	return outcome
 }
@@ -202,7 +200,8 @@ func (r *round) setCondition(ctx context.Context, pod *v1.Pod, version string, s
 	if err != nil {
 		return nil, err
 	}
-	return r.d.handle.ClientSet().CoreV1().Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{}, "status")
+	return r.d.client().Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, patch,
+		metav1.PatchOptions{}, "status")
 }
 
 // announce records kube-scheduler's event, whose form tools read.
@@ -218,7 +217,7 @@ func (r *round) announce(ctx context.Context, pod *v1.Pod) {
 func (r *round) readBack(ctx context.Context, pod *v1.Pod) (*v1.Pod, ledger.Outcome) {
 	ctx, cancel := detached(ctx)
 	defer cancel()
-	latest, err := r.d.handle.ClientSet().CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
+	latest, err := r.d.client().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
 	switch {
 	case apierrors.IsNotFound(err) || err == nil && latest.UID != pod.UID:
 		return nil, ledger.Evicted

@@ -17,22 +17,22 @@ import (
 
 type preemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error)
 
-// evictions follows the work of a profile's executor: the latest round of each preemptor.
+// evictions connects a profile's executor to the rounds.
 type evictions struct {
 	executor *upstream.Executor
 	evict    preemptPod       // the executor's own
 	ledger   *informed.Shared // nil without Enforce
 
-	mu     sync.Mutex
-	latest map[types.UID]*round // by preemptor
+	mu sync.Mutex // the executor asks for a round once for each victim, concurrently
 }
 
-// attach routes the executor's evictions through their rounds.
+// attach routes the executor's evictions through their rounds. Its first call runs the whole round.
 func (d *Decider) attach(l *informed.Shared) {
 	e := &d.evictions
-	e.ledger, e.latest, e.evict = l, map[types.UID]*round{}, e.executor.PreemptPod
-	e.executor.PreemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, victim *v1.Pod, plugin string) (bool, error) {
-		return d.roundFor(ctx, c, preemptor).evict(ctx, victim)
+	e.ledger, e.evict = l, e.executor.PreemptPod
+	e.executor.PreemptPod = func(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor,
+		_ *v1.Pod, _ string) (bool, error) {
+		return d.roundFor(c, preemptor).run(ctx)
 	}
 }
 
@@ -44,40 +44,27 @@ func (e *evictions) reserve(victims []*v1.Pod, respect bool) (*ledger.Reservatio
 	return e.ledger.Reserve(victims, respect)
 }
 
-// begin records the round, which may be nil, of a preemptor's next evictions.
-func (e *evictions) begin(preemptor types.UID, r *round) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if r == nil || e.ledger == nil {
-		delete(e.latest, preemptor)
-		return
-	}
-	e.latest[preemptor] = r
-}
-
 // roundFor returns the round of a candidate. Victims that kube-scheduler chose without a guard
 // first become known here.
-func (d *Decider) roundFor(ctx context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) *round {
-	e := &d.evictions
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	r := e.latest[preemptor.UID()]
-	if r == nil || r.candidate != nil && r.candidate.Victims() != c.Victims() {
-		r = &round{node: c.Name()}
-		e.latest[preemptor.UID()] = r
-	}
-	if r.candidate != nil {
+func (d *Decider) roundFor(c upstream.Candidate, preemptor upstream.ExecutorPreemptor) *round {
+	d.evictions.mu.Lock()
+	defer d.evictions.mu.Unlock()
+	p := d.preemptors.of(preemptor.UID(), slices.Collect(maps.Values(preemptor.Pods()))...)
+	r, victims := p.turn().round, c.Victims().Pods
+	if r != nil && r.candidate != nil && r.candidate.Victims() == c.Victims() {
 		return r
 	}
 	g := d.newGuard(preemptor.GetNamespace(), preemptor.Priority())
+	if r == nil || r.candidate != nil || !slices.Equal(r.victims, victims) {
+		reservation, _ := d.evictions.reserve(victims, false)
+		r = d.newRound(p, victims, reservation)
+		r.node = c.Name()
+		p.begin(r)
+	}
 	if d.policy.Shadow {
-		d.reportShadow(ctx, g, r.intent, c, preemptor)
-		g = nil
+		r.shadow, g = p.comparison(g), nil
 	}
-	if r.reservation == nil {
-		r.reservation, _ = e.reserve(c.Victims().Pods, false)
-	}
-	r.start(d, g, c, preemptor)
+	r.prepare(g, c, preemptor)
 	return r
 }
 
@@ -86,79 +73,42 @@ func (e *evictions) running(preemptor types.UID, r *round) bool {
 	return r.running.Load() || e.executor.IsPodRunningPreemption(preemptor)
 }
 
-// prune forgets the finished rounds of preemptors that are no longer pending.
-func (e *evictions) prune(pending func(*v1.Pod) bool) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	maps.DeleteFunc(e.latest, func(uid types.UID, r *round) bool {
-		return !slices.ContainsFunc(r.pods, pending) && !e.running(uid, r) && (r.reservation == nil || r.reservation.Settled())
-	})
-}
-
-// cleared returns, once for each round, the preemptors whose victims are all gone. The queue ignores
-// events for a pod while its evictions run, so if the last victim left in that time no event follows.
-func (e *evictions) cleared(exists func(*v1.Pod) bool) (pods []*v1.Pod) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for uid, r := range e.latest {
-		if r.woken || r.candidate == nil || e.running(uid, r) || slices.ContainsFunc(r.candidate.Victims().Pods, exists) {
-			continue
-		}
-		r.woken = true
-		pods = append(pods, r.pods...)
-	}
-	return pods
-}
-
 // waitsOn returns the node on which a pod's own victims are still leaving, or "". kube-scheduler
 // asks the same of the pod's status and the snapshot, both of which may not show it yet.
-func (e *evictions) waitsOn(handle fwk.Handle, pod *v1.Pod, statuses fwk.NodeToStatusReader) string {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	r := e.latest[pod.UID]
-	if r != nil && (r.running.Load() || statuses.Get(r.node).Code() == fwk.Unschedulable && r.clears(handle, r.node)) {
+func (t turn) waitsOn(statuses fwk.NodeToStatusReader) string {
+	r := t.round
+	if r != nil && (r.running.Load() || statuses.Get(r.node).Code() == fwk.Unschedulable && t.clears(r.node)) {
 		return r.node
 	}
 	return ""
 }
 
 // groupWaitsOn is waitsOn for a pod group. It returns the group's placement, or nil.
-func (e *evictions) groupWaitsOn(handle fwk.Handle, group types.UID) *fwk.PodGroupPostFilterResult {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	r := e.latest[group]
-	if r == nil || r.placement == nil {
-		return nil
-	}
-	for _, to := range r.placement.NominatingInfos {
-		if r.running.Load() || r.clears(handle, to.NominatedNodeName) {
-			return r.placement
-		}
+func (t turn) groupWaitsOn() *fwk.PodGroupPostFilterResult {
+	r := t.round
+	if r != nil && r.placement != nil && (r.running.Load() || slices.ContainsFunc(nodesOf(r.placement), t.clears)) {
+		return r.placement
 	}
 	return nil
 }
 
-// clears reports whether the snapshot still has a victim on a node that is still a preemptor's. A
-// pod that is resized has its node without a nomination.
-func (r *round) clears(handle fwk.Handle, name string) bool {
+// clears reports whether the snapshot still has a victim on a node that is still the preemptor's. A
+// pod that is resized has its node without a nomination, and one that waits has given its round up.
+func (t turn) clears(name string) bool {
+	handle := t.round.d.handle
 	node, err := handle.SnapshotSharedLister().NodeInfos().Get(name)
-	if err != nil || !slices.ContainsFunc(node.GetPods(), r.evicts) {
+	if err != nil || t.phase == phaseWaiting || !slices.ContainsFunc(node.GetPods(), t.round.evicts) {
 		return false
 	}
-	isPreemptor := func(p fwk.PodInfo) bool {
-		return slices.ContainsFunc(r.pods, func(pod *v1.Pod) bool { return pod.UID == p.GetPod().UID })
-	}
+	isPreemptor := func(p fwk.PodInfo) bool { return slices.Contains(uidsOf(t.pods), p.GetPod().UID) }
 	resized := func(pod *v1.Pod) bool { return pod.Spec.NodeName == name }
-	return slices.ContainsFunc(r.pods, resized) || slices.ContainsFunc(handle.NominatedPodsForNode(name), isPreemptor)
+	return slices.ContainsFunc(t.pods, resized) || slices.ContainsFunc(handle.NominatedPodsForNode(name), isPreemptor)
 }
 
-// evicts reports whether the round has evicted a pod, or is about to. Without a reservation it does
-// not know which victims a failure has spared.
-func (r *round) evicts(p fwk.PodInfo) bool {
-	uid := p.GetPod().UID
-	if r.reservation != nil {
-		return r.reservation.Evicts(uid)
+func uidsOf(pods []*v1.Pod) []types.UID {
+	uids := make([]types.UID, len(pods))
+	for i, pod := range pods {
+		uids[i] = pod.UID
 	}
-	return r.candidate != nil && r.stopped.Err() == nil &&
-		slices.ContainsFunc(r.candidate.Victims().Pods, func(victim *v1.Pod) bool { return victim.UID == uid })
+	return uids
 }

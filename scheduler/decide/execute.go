@@ -3,7 +3,6 @@ package decide
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/klog/v2"
@@ -13,17 +12,18 @@ import (
 // executor returns an executor that evicts nothing: it has the guard admit the candidate, and
 // prepares the round for carryOut. kube-scheduler's search tells only its executor the victims, and
 // the next decision has to see them, so this one is synchronous.
-func (g *guard) executor() (*upstream.Executor, *round) {
+func (g *guard) executor(p *preemptor) (*upstream.Executor, *round) {
 	features := g.d.features
 	features.EnableAsyncPreemption = false
 	executor := upstream.NewExecutor(g.d.handle, features)
-	r := &round{}
+	r := g.d.newRound(p, nil, nil)
 	var once sync.Once
 	var err error
 	executor.PreemptPod = func(_ context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, _ *v1.Pod, _ string) (bool, error) {
 		once.Do(func() {
-			r.reservation, err = g.admit(c.Victims().Pods)
-			r.start(g.d, g, c, preemptor)
+			r.victims = c.Victims().Pods
+			r.reservation, err = g.admit(r.victims)
+			r.prepare(g, c, preemptor)
 		})
 		return false, err
 	}
@@ -36,33 +36,16 @@ func (r *round) carryOut(ctx context.Context) error {
 	if r.candidate == nil { // all victims are leaving already
 		return nil
 	}
+	r.running.Store(true)
+	r.owner.begin(r)
 	if !r.d.features.EnableAsyncPreemption {
-		_, err := r.evictAll(ctx)
+		_, err := r.run(ctx)
 		return err
 	}
-	r.running.Store(true)
 	go func() {
-		inMemory, err := r.evictAll(context.WithoutCancel(ctx))
-		r.running.Store(false)
-		if inMemory || err != nil { // no deletion will wake the preemptor
+		if inMemory, err := r.run(ctx); inMemory || err != nil { // as the executor does
 			r.d.handle.Activate(klog.FromContext(ctx), r.preemptor.Pods())
 		}
 	}()
 	return nil
-}
-
-// evictAll reports whether any victim has only had its binding stopped.
-func (r *round) evictAll(ctx context.Context) (inMemory bool, err error) {
-	victims := r.candidate.Victims().Pods
-	var stoppedBinding atomic.Bool
-	r.d.handle.Parallelizer().Until(r.stopped, len(victims), func(i int) {
-		if victims[i].DeletionTimestamp != nil {
-			return
-		}
-		inMemory, _ := r.evict(ctx, victims[i]) // an error stops the round
-		if inMemory {
-			stoppedBinding.Store(true)
-		}
-	}, r.d.evaluator.PluginName)
-	return stoppedBinding.Load(), context.Cause(r.stopped)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,53 +13,55 @@ import (
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 	"k8s.io/kubernetes/pkg/scheduler/metrics"
 	"k8s.io/kubernetes/pkg/scheduler/util"
-
-	"example.com/preemption"
 )
 
 // PreemptGroup is kube-scheduler's preemption for a pod group within the policy's budgets,
 // MinRunTime and NeverEvict. Without these it calls plain.
 func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
 	plain fwk.PodGroupPostFilterPlugin) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	began, pods := time.Now(), group.GetUnscheduledPods()
-	root, _ := groupSpec(group)
-	if placement := d.evictions.groupWaitsOn(d.handle, root.UID); placement != nil {
+	root, priority := groupSpec(group)
+	t := d.preemptors.of(root.UID, group.GetUnscheduledPods()...).turn()
+	if placement := t.groupWaitsOn(); placement != nil {
+		if backoff, _ := t.preemptor.backingOff(); backoff == nil {
+			t.end(phaseClearing, hold{})
+		}
 		return placement, groupStatus(fwk.NewStatus(fwk.Success, "waiting for the victims to terminate"))
 	}
-	d.checkRoom(pods...)
-	held, status := d.backoffs.active(pods...)
-	var result *fwk.PodGroupPostFilterResult
-	switch p := &d.policy; {
-	case status != nil:
-		status = groupStatus(status)
-	case p.Shadow || p.Budgets == preemption.BudgetsAsUpstream && p.MinRunTime == 0 && p.NeverEvict == nil:
-		result, status = plain.PodGroupPostFilter(ctx, state, group, schedule)
-		if status.IsSuccess() {
-			d.groupMadeRoom(pods, result)
-		}
-	default:
-		result, status, held = d.preemptGroupGuarded(ctx, group, schedule)
-		status = groupStatus(status)
+	d.checkRoom(ctx, t.preemptor, func(pods []*v1.Pod) bool { return d.groupFitsWithout(ctx, schedule, pods) })
+	if result, status := t.groupBackingOff(); status != nil {
+		return result, groupStatus(status)
 	}
-	d.setHold(ctx, held, began, pods...)
+	g := d.newGuard(root.Namespace, priority)
+	if !d.policy.Shadow && g != nil && (g.protects() || g.budgets != nil || len(g.passedOver) > 0) {
+		result, status := g.preemptGroup(ctx, t, group, schedule)
+		return result, groupStatus(status)
+	}
+	result, status := plain.PodGroupPostFilter(ctx, state, group, schedule)
+	if status.IsSuccess() {
+		d.madeRoom(t.preemptor, nodesOf(result)...)
+		t.end(phaseClearing, hold{})
+	} else {
+		t.end(phaseIdle, hold{})
+	}
 	return result, status
 }
 
-func (d *Decider) groupMadeRoom(pods []*v1.Pod, placement *fwk.PodGroupPostFilterResult) {
+func nodesOf(placement *fwk.PodGroupPostFilterResult) (nodes []string) {
 	if placement == nil {
-		return
+		return nil
 	}
-	for _, pod := range pods {
-		if to := placement.NominatingInfos[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}]; to != nil {
-			d.madeRoom(pod, to.NominatedNodeName)
-		}
+	for _, to := range placement.NominatingInfos {
+		nodes = append(nodes, to.NominatedNodeName)
 	}
+	return nodes
 }
 
-func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status, hold) {
-	root, priority := groupSpec(group)
-	g := d.newGuard(root.Namespace, priority)
-	r, status := g.planGroup(ctx, group, schedule)
+func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo,
+	schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	if t.phase == phaseWaiting {
+		group = waitingGroup{group}
+	}
+	r, status := g.planGroup(ctx, t.preemptor, group, schedule)
 	if status.IsSuccess() {
 		if err := r.carryOut(ctx); err != nil {
 			status = fwk.AsStatus(err)
@@ -69,27 +70,42 @@ func (d *Decider) preemptGroupGuarded(ctx context.Context, group fwk.PodGroupInf
 	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
 	if status.IsSuccess() {
 		if r.candidate != nil { // otherwise the group only waits for earlier victims
-			d.evictions.begin(root.UID, r)
-			d.groupMadeRoom(r.pods, r.placement)
+			g.d.madeRoom(t.preemptor, nodesOf(r.placement)...)
 		}
-		return r.placement, status, hold{}
+		t.end(phaseClearing, hold{})
+		return r.placement, status
 	}
-	if held, backingOff := d.backoffs.active(group.GetUnscheduledPods()...); backingOff != nil {
-		return nil, backingOff, held
+	if result, backoff := t.groupBackingOff(); backoff != nil {
+		return result, backoff
 	}
 	if !status.IsRejected() {
-		return nil, status, g.held
+		g.d.holdBack(ctx, t, g.held, false)
+		return nil, status
 	}
-	// kube-scheduler sets and clears a group's nominations only after a success.
-	if placement := g.placementToWaitOn(ctx, group, schedule); placement != nil {
-		g.held.keepRoom(g.now)
-		young := refusal{g.reasons(hold{rules: sets.New(RuleMinRunTime)})}
-		return placement, fwk.NewStatus(fwk.Success, young.Error()), g.held
+	placement := g.placementToWaitOn(ctx, t, group, schedule)
+	g.d.holdBack(ctx, t, g.held, placement != nil)
+	if placement == nil {
+		return t.giveUpRoom(status)
 	}
-	if nowhere := withoutNominations(group.GetUnscheduledPods()); len(nowhere.NominatingInfos) > 0 {
-		return nowhere, fwk.NewStatus(fwk.Success, status.Message()), g.held
+	young := refusal{reasons: g.reasons(hold{rules: sets.New(RuleMinRunTime)})}
+	return placement, fwk.NewStatus(fwk.Success, young.Error())
+}
+
+// groupBackingOff returns the answer for a group that backs off. Otherwise the status is nil.
+func (t turn) groupBackingOff() (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	status, keepsRoom := t.preemptor.backingOff()
+	if status == nil || keepsRoom {
+		return nil, status
 	}
-	return nil, status, g.held
+	return t.giveUpRoom(status)
+}
+
+// giveUpRoom clears a group's nominations, if it has any. kube-scheduler does that only after a success.
+func (t turn) giveUpRoom(status *fwk.Status) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	if nowhere := withoutNominations(t.pods); len(nowhere.NominatingInfos) > 0 {
+		return nowhere, fwk.NewStatus(fwk.Success, status.Message())
+	}
+	return nil, status
 }
 
 // withoutNominations returns the placement that clears those that the pods have.
@@ -121,8 +137,9 @@ func groupSpec(group fwk.PodGroupInfo) (root *metav1.ObjectMeta, priority int32)
 // planGroup returns an admitted round if the status is a success. It tries kube-scheduler's own
 // choice first. If the guard refuses that, it hides the pods that rules protect, and then also those
 // beyond the budgets.
-func (g *guard) planGroup(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc) (*round, *fwk.Status) {
-	plan, status := g.tryGroup(ctx, group, schedule, nil)
+func (g *guard) planGroup(ctx context.Context, p *preemptor, group fwk.PodGroupInfo,
+	schedule fwk.PodGroupSchedulingFunc) (*round, *fwk.Status) {
+	plan, status := g.tryGroup(ctx, p, group, schedule, nil)
 	refusal := refused(status.AsError())
 	if refusal == nil {
 		return plan, status
@@ -134,7 +151,7 @@ func (g *guard) planGroup(ctx context.Context, group fwk.PodGroupInfo, schedule 
 	}
 	protection := g.classify(victims)
 	hidden := sets.New[types.UID]()
-	for _, rules := range [][]Rule{{RuleNeverEvict, RuleMinRunTime}, {RuleBudgets}} {
+	for _, rules := range [][]Rule{{RuleBackoff, RuleNeverEvict, RuleMinRunTime}, {RuleBudgets}} {
 		before := len(hidden)
 		for i, pods := range victims {
 			if slices.Contains(rules, protection.rules[i]) {
@@ -146,7 +163,7 @@ func (g *guard) planGroup(ctx context.Context, group fwk.PodGroupInfo, schedule 
 		if len(hidden) == before {
 			continue
 		}
-		plan, status = g.tryGroup(ctx, group, schedule, hidden)
+		plan, status = g.tryGroup(ctx, p, group, schedule, hidden)
 		if r := refused(status.AsError()); r != nil {
 			refusal = r
 		} else if !status.IsRejected() {
@@ -156,16 +173,18 @@ func (g *guard) planGroup(ctx context.Context, group fwk.PodGroupInfo, schedule 
 	// Other victims than the refused ones may become available first.
 	g.note(protection.holds[RuleBudgets])
 	g.note(protection.holds[RuleMinRunTime])
+	g.note(protection.holds[RuleBackoff])
 	return nil, fwk.NewStatus(fwk.Unschedulable, refusal.Error())
 }
 
 // tryGroup runs kube-scheduler's group evaluator with some pods hidden from its victims.
-func (g *guard) tryGroup(ctx context.Context, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc, hidden sets.Set[types.UID]) (*round, *fwk.Status) {
+func (g *guard) tryGroup(ctx context.Context, p *preemptor, group fwk.PodGroupInfo,
+	schedule fwk.PodGroupSchedulingFunc, hidden sets.Set[types.UID]) (*round, *fwk.Status) {
 	snapshot := g.d.handle.MutableSnapshotSharedLister()
 	if err := snapshot.StartMutations(); err != nil {
 		return nil, fwk.AsStatus(fmt.Errorf("starting mutations: %w", err))
 	}
-	executor, r := g.executor()
+	executor, r := g.executor(p)
 	result, status := upstream.NewPodGroupEvaluator(hidingHandle{g.d.handle, hidden}, executor, g.d.features).Preempt(ctx, group, schedule)
 	if err := snapshot.EndMutations(); err != nil {
 		r.cancel()

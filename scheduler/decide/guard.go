@@ -9,8 +9,10 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/kube/stable/ledger"
 )
 
@@ -25,6 +27,7 @@ type guard struct {
 	budgets        *ledger.Budgets // nil where they are as upstream
 	accept         func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status
 	orders         []preemption.Order
+	passedOver     map[types.UID]time.Time // until when, for victims whose eviction keeps being denied
 
 	mu     sync.Mutex
 	held   hold     // all that stood in the way
@@ -48,16 +51,14 @@ func (d *Decider) newGuard(namespace string, priority int32) *guard {
 	} else if p.Victims == preemption.VictimsReprieve && p.MinRunTime == 0 && p.NeverEvict == nil && g.accept == nil && len(g.orders) == 0 {
 		return nil
 	}
+	g.passedOver = d.failures.passedOver(g.now)
 	return g
 }
 
-// again returns a guard for another search, with the latest budgets and nothing noted.
+// again returns a guard for another search of the same cluster, with nothing noted.
 func (g *guard) again() *guard {
-	next := &guard{d: g.d, namespace: g.namespace, now: g.now, budgetPolicy: g.budgetPolicy, accept: g.accept, orders: g.orders, runTimeEnds: map[string]time.Time{}}
-	if g.budgets != nil {
-		next.budgets = g.d.evictions.ledger.Budgets()
-	}
-	return next
+	return &guard{d: g.d, namespace: g.namespace, now: g.now, budgetPolicy: g.budgetPolicy, budgets: g.budgets,
+		accept: g.accept, orders: g.orders, passedOver: g.passedOver, runTimeEnds: map[string]time.Time{}}
 }
 
 // configure applies the policy, if there is one, to the library's evaluator. The map that it
@@ -67,10 +68,19 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 		return nil
 	}
 	e.Victims, e.Budgets, e.Orders = g.d.policy.Victims, g.budgetPolicy, g.orders
-	if rules := g.d.policy.Eligible(g.now); rules != nil && e.Eligible != nil {
-		e.Eligible = preemption.EligibleIfAll(rules, e.Eligible)
-	} else if rules != nil {
-		e.Eligible = rules
+	narrow := func(eligible func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool) {
+		if e.Eligible != nil {
+			eligible = preemption.EligibleIfAll(eligible, e.Eligible)
+		}
+		e.Eligible = eligible
+	}
+	if rules := g.d.policy.Eligible(g.now); rules != nil {
+		narrow(rules)
+	}
+	if len(g.passedOver) > 0 {
+		narrow(func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+			return !slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return g.passesOver(kube.PodOf(p)) })
+		})
 	}
 	if g.accept != nil {
 		vetoes = map[*preemption.Node]preemption.Status{}
@@ -87,9 +97,11 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 
 func (g *guard) respects() bool { return g.budgetPolicy == preemption.BudgetsRespected }
 
-// protects reports whether the policy can forbid an eviction.
+func (g *guard) passesOver(pod *v1.Pod) bool { return running(pod) && !g.passedOver[pod.UID].IsZero() }
+
+// protects reports whether there is a policy that can forbid an eviction.
 func (g *guard) protects() bool {
-	return g.respects() || g.d.policy.MinRunTime > 0 || g.d.policy.NeverEvict != nil
+	return g != nil && (g.respects() || g.d.policy.MinRunTime > 0 || g.d.policy.NeverEvict != nil)
 }
 
 // note records that a hold stood in the way and returns the reasons for the pod's event.
@@ -105,7 +117,7 @@ func (g *guard) note(h hold) (reasons []string) {
 
 // noteOn is note for the rule that is in the way on a node.
 func (g *guard) noteOn(node string, p *protection, rule Rule) (reasons []string) {
-	if rule != RuleNeverEvict && !p.runTimeEnds.IsZero() {
+	if rule <= RuleMinRunTime && !p.runTimeEnds.IsZero() {
 		g.mu.Lock()
 		g.runTimeEnds[node] = p.runTimeEnds
 		g.mu.Unlock()
@@ -129,7 +141,7 @@ func (g *guard) vetoed(status preemption.Status) []string {
 // A protection classifies potential victims by the strongest rule that protects each.
 type protection struct {
 	rules       []Rule // by victim
-	holds       [RuleNeverEvict + 1]hold
+	holds       [RuleBackoff + 1]hold
 	runTimeEnds time.Time // the last to end
 }
 
@@ -140,7 +152,7 @@ func (g *guard) classify(victims [][]*v1.Pod) *protection {
 	tally := g.budgets.Tally()
 	for i, pods := range victims {
 		rule, until := g.ruleFor(pods)
-		if until.After(p.runTimeEnds) {
+		if rule == RuleMinRunTime && until.After(p.runTimeEnds) {
 			p.runTimeEnds = until
 		}
 		var exceeded []*ledger.Budget
@@ -158,12 +170,18 @@ func (g *guard) classify(victims [][]*v1.Pod) *protection {
 		h.until = p.holds[RuleMinRunTime].until
 		h.watched.Insert(slices.Collect(tally.Budgets())...)
 	}
+	for rule := range p.holds {
+		p.holds[rule].endBy(p.holds[RuleBackoff].until)
+	}
 	return p
 }
 
 // ruleFor returns the strongest rule other than budgets that protects any of the pods, and when
-// the run time of all is over.
+// that is over. A victim that is passed over counts as RuleBackoff.
 func (g *guard) ruleFor(pods []*v1.Pod) (strongest Rule, until time.Time) {
+	if i := slices.IndexFunc(pods, g.passesOver); i >= 0 {
+		return RuleBackoff, g.passedOver[pods[i].UID]
+	}
 	for _, pod := range pods {
 		rule, end := g.d.policy.protectsPod(pod, g.now)
 		if rule == RuleNeverEvict {
@@ -185,7 +203,10 @@ func (g *guard) objection(pods []*v1.Pod) hold {
 }
 
 // A refusal is the policy's no to a set of victims.
-type refusal struct{ reasons []string }
+type refusal struct {
+	reasons []string
+	late    bool // the budgets that the guard began with allowed them
+}
 
 func (r *refusal) Error() string { return strings.Join(r.reasons, ", ") + "." }
 
@@ -197,13 +218,12 @@ func refused(err error) *refusal {
 // admit checks the final victims against the rules and the latest budgets, and reserves them.
 // The reservation is nil if no profile tracks budgets. An error is a *refusal.
 func (g *guard) admit(victims []*v1.Pod) (*ledger.Reservation, error) {
-	h := g.objection(victims)
-	if len(h.rules) == 0 {
-		reservation, exceeded := g.d.evictions.reserve(victims, g.respects())
-		if len(exceeded) == 0 {
-			return reservation, nil
-		}
-		h = heldByBudgets(exceeded...)
+	if h := g.objection(victims); len(h.rules) > 0 {
+		return nil, &refusal{reasons: g.note(h)}
 	}
-	return nil, &refusal{g.note(h)}
+	reservation, exceeded := g.d.evictions.reserve(victims, g.respects())
+	if len(exceeded) > 0 {
+		return nil, &refusal{reasons: g.note(heldByBudgets(exceeded...)), late: true}
+	}
+	return reservation, nil
 }

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"context"
 	"fmt"
 	"iter"
 	"maps"
@@ -8,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/klog/v2"
 
 	"example.com/preemption"
 	"example.com/preemption/kube/stable/ledger"
@@ -20,6 +23,7 @@ type hold struct {
 	budgets sets.Set[*ledger.Budget] // those that are exceeded
 	watched sets.Set[*ledger.Budget] // those whose change may allow other victims
 	until   time.Time                // when the first run time, or the back-off, is over
+	behind  *v1.Pod                  // the nominee that keeps the preemptor from waiting on a node
 }
 
 func (h *hold) add(rule Rule, until time.Time, budgets ...*ledger.Budget) {
@@ -59,6 +63,9 @@ func (g *guard) reasons(h hold) (reasons []string) {
 	if h.rules.Has(RuleNeverEvict) {
 		reasons = append(reasons, "Victims are protected by neverEvict")
 	}
+	if h.rules.Has(RuleBackoff) {
+		reasons = append(reasons, "Victims are passed over because admission denies their eviction")
+	}
 	slices.Sort(reasons)
 	return slices.Compact(reasons)
 }
@@ -87,4 +94,27 @@ func (d *Decider) describe(h hold) string {
 		parts = append(parts, strings.TrimSpace(rule.String()+" "+details[rule]))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// holdBack ends an attempt that has evicted nothing. It logs what the pods' events leave out, when
+// that changes.
+func (d *Decider) holdBack(ctx context.Context, t turn, h hold, nominated bool) {
+	switch {
+	case len(h.rules) == 0:
+		t.end(phaseIdle, hold{})
+		return
+	case nominated:
+		t.end(phaseWaiting, h)
+	default:
+		t.end(phaseHeld, h)
+	}
+	p := t.preemptor
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if description := d.describe(h); description != p.logged {
+		p.logged = description
+		for _, pod := range t.pods {
+			klog.FromContext(ctx).Info("A preemptor is held back", "pod", klog.KObj(pod), "by", description)
+		}
+	}
 }

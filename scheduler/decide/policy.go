@@ -7,6 +7,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 
 	"example.com/preemption"
@@ -110,7 +111,7 @@ const (
 	RuleMinRunTime
 	RuleNeverEvict
 	RuleAccept
-	RuleBackoff // after a refused or failed eviction, or after another scheduler took the room
+	RuleBackoff // after a refused, failed or denied eviction, or after another scheduler took the room
 )
 
 // String returns "budgets", "minRunTime", "neverEvict", "accept" or "backoff".
@@ -126,6 +127,8 @@ func (r Rule) String() string {
 // itself, in the place of the executor's PreemptPod.
 func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
 	d.policy = policy
+	d.preemptors.byUID, d.failures.byUID = map[types.UID]*preemptor{}, map[types.UID]failure{}
+	d.join(ctx)
 	d.attach(ledger.For(ctx, d.handle.SharedInformerFactory()))
 	if policy.Budgets != preemption.BudgetsAsUpstream {
 		if err := d.evictions.ledger.Enable(); err != nil {
@@ -134,7 +137,7 @@ func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
 	}
 	if policy.NeverEvict != nil {
 		pods := d.handle.SharedInformerFactory().Core().V1().Pods().Informer()
-		if _, err := pods.AddEventHandler(d.held.watchLabels(policy.NeverEvict)); err != nil {
+		if _, err := pods.AddEventHandler(d.watchLabels(policy.NeverEvict)); err != nil {
 			return fmt.Errorf("watching labels: %w", err)
 		}
 	}

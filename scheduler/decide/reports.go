@@ -13,7 +13,7 @@ type Reports struct {
 	Eviction func(EvictionResult)
 	// RoomTaken is told when another scheduler's pod has taken the room made for a preemptor.
 	RoomTaken func()
-	// Shadow is told of each preemption in shadow mode.
+	// Shadow is told of each preemption in shadow mode, after its evictions, unless all have failed.
 	Shadow func(ShadowReport)
 }
 

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,130 +17,109 @@ import (
 	"example.com/preemption/kube/stable/ledger"
 )
 
-// retryPeriod is how often held-back pods are checked. It also limits how often a busy PDB
-// sends a pod through the scheduler.
+// retryPeriod is how often preemptors are checked. It also limits how often a busy PDB sends a pod
+// through the scheduler.
 const retryPeriod = 500 * time.Millisecond
 
-// heldPods are the pods that the policy keeps pending. No queueing hint can wake them: hints
-// run only for plugins that rejected a pod, and a PostFilter plugin never counts as one.
-type heldPods struct {
-	mu         sync.Mutex
-	pods       map[types.UID]heldPod
-	unlabelled time.Time // when neverEvict last ceased to match a bound pod
-}
-
-type heldPod struct {
-	pod            *v1.Pod
-	hold           hold      // empty once the pod has been activated
-	since, decided time.Time // the first attempt that was held back, and the start of the last
-	free           bool      // the last attempt was not; since is kept in case the next one is
-	logged         string
-}
-
-// setHold records what holds the pods back in an attempt that began then, or that nothing does. It
-// logs what their events leave out, when that changes.
-func (d *Decider) setHold(ctx context.Context, held hold, began time.Time, pods ...*v1.Pod) {
-	h := &d.held
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for _, pod := range pods {
-		p, known := h.pods[pod.UID]
-		if len(held.rules) == 0 {
-			if known {
-				h.pods[pod.UID] = heldPod{pod: pod, since: p.since, free: true}
-			}
-			continue
-		}
-		if !known {
-			p.since = began
-		}
-		if description := d.describe(held); description != p.logged {
-			p.logged = description
-			klog.FromContext(ctx).Info("A preemptor is held back", "pod", klog.KObj(pod), "by", description)
-		}
-		p.pod, p.hold, p.decided, p.free = pod, held, began, false
-		h.pods[pod.UID] = p
-	}
-}
-
-// watchLabels returns the handler that notices when a pod loses the protection of neverEvict.
-func (h *heldPods) watchLabels(neverEvict labels.Selector) cache.ResourceEventHandler {
-	return cache.ResourceEventHandlerFuncs{UpdateFunc: func(before, after any) {
-		old, pod := before.(*v1.Pod), after.(*v1.Pod)
-		if pod.Spec.NodeName != "" && neverEvict.Matches(labels.Set(old.Labels)) && !neverEvict.Matches(labels.Set(pod.Labels)) {
-			h.mu.Lock()
-			defer h.mu.Unlock()
-			h.unlabelled = time.Now()
-		}
-	}}
-}
-
-// due returns the pods whose victims' protection may have ended, and forgets those that are no
-// longer waiting.
-func (h *heldPods) due(waiting func(*v1.Pod) bool, budgets func() *ledger.Budgets) (due []*v1.Pod) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	now := time.Now()
-	relaxed := map[*ledger.Budget]bool{} // many pods watch the same budgets
-	for uid, p := range h.pods {
-		if !waiting(p.pod) {
-			delete(h.pods, uid)
-			continue
-		}
-		// The snapshot of an attempt may be a little older than the informer.
-		ended := len(p.hold.rules) > 0 && !p.hold.rules.Has(RuleBackoff) && p.decided.Before(h.unlabelled.Add(patience))
-		ended = ended || !p.hold.until.IsZero() && !now.Before(p.hold.until)
-		for b := range p.hold.watched {
-			if _, known := relaxed[b]; !known {
-				relaxed[b] = budgets().Get(b.Name()).AllowsMore(b)
-			}
-			ended = ended || relaxed[b]
-		}
-		if ended {
-			p.hold = hold{}
-			h.pods[uid] = p
-			due = append(due, p.pod)
-		}
-	}
-	return due
-}
-
-// count returns how many pods are held back, and how long ago the oldest first was.
-func (h *heldPods) count() (pods int, oldest time.Duration) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for _, p := range h.pods {
-		if !p.free {
-			pods++
-			oldest = max(oldest, time.Since(p.since))
-		}
-	}
-	return pods, oldest
-}
-
-// retry activates pods that no event would wake, until the context ends.
+// retry activates the preemptors whose phase is over, until the context ends. No queueing hint can:
+// hints run only for plugins that rejected a pod, and a PostFilter plugin never counts as one.
 func (d *Decider) retry(ctx context.Context) {
 	reported := 0
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		d.evictions.prune(d.waiting)
-		d.backoffs.prune(d.waiting)
-		due := map[string]*v1.Pod{}
-		for _, pod := range d.held.due(d.waiting, sync.OnceValue(d.evictions.ledger.Budgets)) {
-			due[string(pod.UID)] = pod
+		c := &checkup{Decider: d, now: time.Now(), budgets: sync.OnceValue(d.evictions.ledger.Budgets),
+			relaxed: map[*ledger.Budget]bool{}, due: map[string]*v1.Pod{}}
+		d.preemptors.sweep(c.visit)
+		d.failures.prune(func(victim *v1.Pod) bool { return d.latest(victim) != nil })
+		if len(c.due) > 0 {
+			d.handle.Activate(klog.FromContext(ctx), c.due)
 		}
-		for _, pod := range d.evictions.cleared(func(victim *v1.Pod) bool { return d.latest(victim) != nil }) {
-			due[string(pod.UID)] = pod
+		if c.heldBack != reported && d.policy.HeldBack != nil {
+			d.policy.HeldBack(c.heldBack)
+			reported = c.heldBack
 		}
-		if len(due) > 0 {
-			d.handle.Activate(klog.FromContext(ctx), due)
-		}
-		count, oldest := d.held.count()
-		if count != reported && d.policy.HeldBack != nil {
-			d.policy.HeldBack(count)
-			reported = count
-		}
-		d.policy.Reports.oldestHeldBack(oldest)
+		d.policy.Reports.oldestHeldBack(c.oldest)
 	}, retryPeriod)
+}
+
+// A checkup is one look at all preemptors.
+type checkup struct {
+	*Decider
+	now     time.Time
+	budgets func() *ledger.Budgets
+	relaxed map[*ledger.Budget]bool // many preemptors watch the same budgets
+
+	due      map[string]*v1.Pod
+	heldBack int
+	oldest   time.Duration
+}
+
+// visit reports whether the preemptor has to be remembered.
+func (c *checkup) visit(uid types.UID, p *preemptor) bool {
+	r := p.round
+	if !slices.ContainsFunc(p.pods, c.pending) {
+		if r != nil {
+			r.abandon()
+		}
+		return r != nil && (c.evictions.running(uid, r) || r.reservation != nil && !r.reservation.Settled())
+	}
+	if p.phase.heldBack() {
+		c.heldBack += len(p.pods)
+		c.oldest = max(c.oldest, c.now.Sub(p.since))
+	}
+	if !p.woken && c.over(uid, p) {
+		p.woken = true
+		for _, pod := range p.pods {
+			c.due[string(pod.UID)] = pod
+		}
+	}
+	return true
+}
+
+// over reports whether the preemptor should be tried again.
+func (c *checkup) over(uid types.UID, p *preemptor) bool {
+	switch r := p.round; p.phase {
+	case phaseHeld, phaseWaiting:
+		// The snapshot of an attempt may be a little older than the informer.
+		unlabelled := c.unlabelled.Load()
+		return c.lifted(p.hold) || unlabelled != nil && p.decided.Before(unlabelled.Add(patience))
+	case phaseBackingOff:
+		return c.lifted(p.hold)
+	case phaseClearing:
+		if r == nil || c.evictions.running(uid, r) {
+			return false
+		}
+		// The queue drops a pod's events while its evictions run in the background. Without a policy
+		// only the loss of the last victim's deletion is made up for, since no event follows that.
+		return r.underPolicy.Load() && c.features.EnableAsyncPreemption ||
+			!slices.ContainsFunc(r.victims, func(victim *v1.Pod) bool { return c.latest(victim) != nil })
+	}
+	return false
+}
+
+func (c *checkup) lifted(h hold) bool {
+	if !h.until.IsZero() && !c.now.Before(h.until) || h.behind != nil && !c.pending(h.behind) {
+		return true
+	}
+	for b := range h.watched {
+		if _, known := c.relaxed[b]; !known {
+			c.relaxed[b] = c.budgets().Get(b.Name()).AllowsMore(b)
+		}
+		if c.relaxed[b] {
+			return true
+		}
+	}
+	return false
+}
+
+// watchLabels returns the handler that notices when a pod loses the protection of neverEvict.
+func (d *Decider) watchLabels(neverEvict labels.Selector) cache.ResourceEventHandler {
+	return cache.ResourceEventHandlerFuncs{UpdateFunc: func(before, after any) {
+		old, pod := before.(*v1.Pod), after.(*v1.Pod)
+		lost := neverEvict.Matches(labels.Set(old.Labels)) && !neverEvict.Matches(labels.Set(pod.Labels))
+		if lost && pod.Spec.NodeName != "" {
+			d.unlabelled.Store(new(time.Now()))
+		}
+	}}
 }
 
 // latest returns the informer's version of this very pod, nil if it is gone.
@@ -151,8 +131,9 @@ func (d *Decider) latest(pod *v1.Pod) *v1.Pod {
 	return latest
 }
 
-// waiting reports whether a pod still waits for a node, or for its resize if it had a node.
-func (d *Decider) waiting(pod *v1.Pod) bool {
+// pending reports whether a pod still waits for a node, or for its resize if it had a node.
+func (d *Decider) pending(pod *v1.Pod) bool {
 	latest := d.latest(pod)
-	return latest != nil && (latest.Spec.NodeName == "" || pod.Spec.NodeName != "" && helpers.IsPodResizeDeferred(latest))
+	return latest != nil && running(latest) &&
+		(latest.Spec.NodeName == "" || pod.Spec.NodeName != "" && helpers.IsPodResizeDeferred(latest))
 }

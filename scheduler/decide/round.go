@@ -3,7 +3,6 @@ package decide
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -11,8 +10,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
@@ -20,84 +17,116 @@ import (
 	"example.com/preemption/kube/stable/ledger"
 )
 
-// A round carries out one decision. The executor or carryOut calls evict for each victim,
-// concurrently. Under a policy that protects pods the round evicts them itself, and checks their
-// protection again.
+// Under a policy a round has the longest timeout of an admission webhook, and for each victim the
+// time of five requests at the scheduler's default rate.
+const (
+	roundTime  = 30 * time.Second
+	victimTime = 100 * time.Millisecond
+)
+
+var (
+	errDone      = errors.New("the evictions are done")
+	errDeadline  = errors.New("the evictions have taken too long")
+	errAbandoned = errors.New("the preemptor is no longer pending")
+)
+
+// A round carries out one decision. Under a policy that protects pods it makes the requests itself,
+// and checks each victim's protection again.
 type round struct {
-	pods        []*v1.Pod // the preemptor, or its members
+	d           *Decider
+	owner       *preemptor // nil for the rest of an atomic group, which is evicted for nobody
+	victims     []*v1.Pod
+	reservation *ledger.Reservation // nil if no profile tracks budgets
 	node        string
 	placement   *fwk.PodGroupPostFilterResult // a group's, in the place of node
-	reservation *ledger.Reservation           // nil if no profile tracks budgets
-	intent      *Decision                     // in shadow mode, what the policy would do
-	woken       bool
-	running     atomic.Bool // carryOut is evicting in the background
+	stopped     context.Context               // ends with the evictions, and its cause says why
+	stop        context.CancelCauseFunc
+	running     atomic.Bool
+	underPolicy atomic.Bool // it has a guard
 
-	// These are set by start.
-	d         *Decider
-	guard     *guard // nil: the executor's own eviction
-	backsOff  bool   // after a failure; without a policy it retries at once, as kube-scheduler does
+	// These are set before it runs.
+	guard     *guard      // nil: as kube-scheduler, without a deadline or a back-off
+	shadow    *comparison // nil unless the policy is a shadow
 	candidate upstream.Candidate
 	preemptor upstream.ExecutorPreemptor
-	stopped   context.Context // ends at the first refusal or failure, which is its cause
-	stop      context.CancelCauseFunc
 
-	first, failed sync.Once
-	live          *ledger.Budgets // the victims' PDBs, as read before the first eviction
+	once       sync.Once
+	err        error
+	live       *ledger.Budgets // the victims' PDBs, as read before the first eviction
+	evicted    sync.Map        // the UIDs of the victims that have lost their nodes
+	inMemory   atomic.Bool     // a victim has only had its binding stopped
+	passedOver atomic.Bool     // a victim has been denied once too often
 }
 
-func (r *round) start(d *Decider, g *guard, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) {
-	r.d, r.candidate, r.preemptor = d, c, preemptor
-	r.pods = slices.Collect(maps.Values(preemptor.Pods()))
+func (d *Decider) newRound(owner *preemptor, victims []*v1.Pod, reservation *ledger.Reservation) *round {
+	r := &round{d: d, owner: owner, victims: victims, reservation: reservation}
 	r.stopped, r.stop = context.WithCancelCause(context.Background())
-	r.backsOff = g != nil
-	if g != nil && g.protects() {
-		r.guard = g
+	return r
+}
+
+func (r *round) prepare(g *guard, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) {
+	r.guard, r.candidate, r.preemptor = g, c, preemptor
+	r.underPolicy.Store(g != nil)
+}
+
+// run carries out the round, once. It returns what the executor's PreemptPod would.
+func (r *round) run(ctx context.Context) (inMemory bool, err error) {
+	r.once.Do(func() {
+		ctx = context.WithoutCancel(ctx) // it outlasts the scheduling cycle
+		r.running.Store(true)
+		defer r.running.Store(false)
+		r.evictAll(ctx)
+		r.stop(errDone)
+		r.cleanUp(ctx)
+		r.end(ctx)
+	})
+	return r.inMemory.Load(), r.err
+}
+
+// abandon stops the evictions for a preemptor that is gone, if there is a policy.
+func (r *round) abandon() {
+	if r.underPolicy.Load() {
+		r.stop(errAbandoned)
 	}
 }
 
-// evict is the executor's PreemptPod.
-func (r *round) evict(ctx context.Context, victim *v1.Pod) (inMemory bool, err error) {
-	if r.guard == nil {
-		return r.counted(victim, func() (ledger.Outcome, error) { return r.asUpstream(ctx, victim) })
-	}
-	// Requests that still wait in the client are dropped when the round stops.
+// evictAll evicts the victims until the round stops.
+func (r *round) evictAll(ctx context.Context) {
+	// Requests that still wait, in the client or for a webhook, are dropped when the round stops.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(r.stopped, cancel)()
-
-	r.first.Do(func() { r.begin(ctx) })
-	if err := context.Cause(r.stopped); err != nil {
-		return false, err
+	if r.guard != nil {
+		deadline := time.AfterFunc(roundTime+victimTime*time.Duration(len(r.victims)), func() { r.stop(errDeadline) })
+		defer deadline.Stop()
 	}
-	return r.counted(victim, func() (ledger.Outcome, error) { return r.checked(ctx, victim) })
-}
-
-// begin checks all victims, and evicts those under PDBs. They are the likeliest to be refused, and a
-// refusal wastes the evictions before it.
-func (r *round) begin(ctx context.Context) {
-	var victims []*v1.Pod
-	for _, victim := range r.candidate.Victims().Pods {
-		if pod := r.d.latest(victim); pod != nil && pod.DeletionTimestamp == nil {
-			victims = append(victims, pod)
-		}
-	}
-	err := r.checkRules(ctx, victims...)
-	if err == nil && r.guard.respects() {
-		r.live, err = r.checkBudgets(ctx, victims...)
-	}
-	if err != nil {
-		r.fail(ctx, err)
+	victims := slices.DeleteFunc(slices.Clone(r.victims), func(pod *v1.Pod) bool { return !running(pod) })
+	if err := r.checkAll(ctx, victims); err != nil {
+		r.stop(err)
 		return
 	}
+	for _, step := range r.steps(victims) {
+		r.d.handle.Parallelizer().Until(ctx, len(step), func(i int) { r.evict(ctx, step[i]) }, r.d.evaluator.PluginName)
+	}
+}
+
+// steps divides the victims into those that are evicted together. A refusal wastes the evictions
+// before it, so the likeliest to be refused go first, one by one.
+func (r *round) steps(victims []*v1.Pod) [][]*v1.Pod {
+	var failedBefore, underPDB [][]*v1.Pod
+	var rest []*v1.Pod
 	for _, pod := range victims {
-		// A Pending pod is never refused, and may only need its binding stopped.
-		if len(matching(r.live, pod)) == 0 || pod.Status.Phase == v1.PodPending {
-			continue
-		}
-		if _, err := r.counted(pod, func() (ledger.Outcome, error) { return r.checked(ctx, pod) }); err != nil {
-			return
+		switch {
+		case r.d.failures.has(pod):
+			failedBefore = append(failedBefore, []*v1.Pod{pod})
+		case len(matching(r.live, pod)) > 0 && pod.Status.Phase != v1.PodPending:
+			underPDB = append(underPDB, []*v1.Pod{pod})
+		default:
+			rest = append(rest, pod)
 		}
 	}
+	last := max(0, len(rest)-1) // kube-scheduler spares its last victim after a failure
+	return append(slices.Concat(failedBefore, underPDB), rest[:last], rest[last:])
 }
 
 func matching(budgets *ledger.Budgets, pod *v1.Pod) []*ledger.Budget {
@@ -107,55 +136,94 @@ func matching(budgets *ledger.Budgets, pod *v1.Pod) []*ledger.Budget {
 	return slices.Collect(budgets.Matching(pod))
 }
 
-// counted runs an eviction unless it has run, and tells the ledger. A victim that stays without an
-// error has only had its binding stopped.
-func (r *round) counted(victim *v1.Pod, evict func() (ledger.Outcome, error)) (inMemory bool, err error) {
+// evict evicts a victim unless the round has stopped, and records what became of it.
+func (r *round) evict(ctx context.Context, victim *v1.Pod) {
+	if r.owner != nil && !slices.ContainsFunc(slices.Collect(maps.Values(r.preemptor.Pods())), r.d.pending) {
+		r.abandon()
+	}
+	if r.stopped.Err() != nil {
+		return
+	}
 	if r.reservation != nil {
-		if start, err := r.reservation.Start(victim); !start {
-			return false, err
+		if start, _ := r.reservation.Start(victim); !start { // it is gone
+			r.evicted.Store(victim.UID, true)
+			return
 		}
 	}
-	outcome, err := evict()
+	evict := r.asUpstream
+	if r.guard.protects() {
+		evict = r.checked
+	}
+	outcome, err := evict(ctx, victim)
 	if r.reservation != nil {
 		r.reservation.Finish(victim, outcome)
 	}
-	return outcome == ledger.Stayed && err == nil, err
+	switch {
+	case outcome == ledger.Evicted:
+		r.evicted.Store(victim.UID, true)
+	case err == nil:
+		r.evicted.Store(victim.UID, true)
+		r.inMemory.Store(true)
+	case r.guard != nil && r.failedAt(err):
+		passedOver := r.d.failures.note(victim, err)
+		r.passedOver.CompareAndSwap(false, passedOver)
+	}
+}
+
+// failedAt reports whether an error is the victim's own: no protection, and not another victim's
+// failure or the preemptor's deletion, which cancel requests.
+func (r *round) failedAt(err error) bool {
+	_, refused := errors.AsType[*lateRefusal](err)
+	return !refused && (!errors.Is(err, context.Canceled) || errors.Is(context.Cause(r.stopped), errDeadline))
+}
+
+func (r *round) lost(victim *v1.Pod) bool {
+	_, evicted := r.evicted.Load(victim.UID)
+	return evicted
+}
+
+// evicts reports whether the round has evicted a pod, or is about to.
+func (r *round) evicts(p fwk.PodInfo) bool {
+	pod := p.GetPod()
+	if r.reservation != nil {
+		return r.reservation.Evicts(pod.UID)
+	}
+	return r.lost(pod) || r.stopped.Err() == nil && slices.Contains(uidsOf(r.victims), pod.UID)
 }
 
 // asUpstream is the executor's own eviction.
 func (r *round) asUpstream(ctx context.Context, victim *v1.Pod) (ledger.Outcome, error) {
 	inMemory, err := r.d.evictions.evict(ctx, r.candidate, r.preemptor, victim, r.d.evaluator.PluginName)
-	if err != nil {
-		r.fail(ctx, err)
-		if r.reservation == nil {
-			return ledger.Unknown, err
+	if err == nil {
+		r.d.policy.Reports.eviction(EvictionDone)
+		if inMemory {
+			return ledger.Stayed, nil
 		}
-		_, outcome := r.readBack(ctx, victim)
-		return outcome, err
+		return ledger.Evicted, nil
 	}
-	r.d.policy.Reports.eviction(EvictionDone)
-	if inMemory {
-		return ledger.Stayed, nil
+	r.stop(err)
+	switch {
+	case r.guard != nil:
+		return r.afterFailure(ctx, victim, err), err
+	case r.reservation == nil:
+		return ledger.Unknown, err
 	}
-	return ledger.Evicted, nil
+	_, outcome := r.readBack(ctx, victim)
+	return outcome, err
 }
 
-// fail ends the round at its first error. The executor then sends the preemptor straight back to a
-// decision on the same cached objects, so under a policy it has to back off.
-func (r *round) fail(ctx context.Context, err error) {
-	r.failed.Do(func() {
-		result, message := EvictionFailed, "an eviction failed."
-		if late, ok := errors.AsType[*lateRefusal](err); ok {
-			result, message = EvictionRefused, "an eviction was refused: "+late.Error()
-		}
-		r.d.policy.Reports.eviction(result)
-		if r.backsOff {
-			r.d.backoffs.start(r.pods, afterRefusal, message)
-			klog.FromContext(ctx).Info("The preemptor backs off", "preemptor", klog.KObj(r.preemptor), "node", r.candidate.Name(), "result", result, "reason", err)
-		}
-		r.stop(err)
-		r.cancel()
-	})
+// cleanUp releases the victims that were spared, apart from the rest of atomic groups.
+func (r *round) cleanUp(ctx context.Context) {
+	var remainders []*round
+	if r.guard != nil && r.owner != nil {
+		remainders = r.remainders(ctx)
+	}
+	r.cancel()
+	var wg sync.WaitGroup
+	for _, next := range remainders {
+		wg.Go(func() { _, _ = next.run(ctx) }) // it reports its own failure
+	}
+	wg.Wait()
 }
 
 // cancel releases the victims whose eviction has not started.
@@ -165,47 +233,35 @@ func (r *round) cancel() {
 	}
 }
 
-// A lateRefusal is a protection's no after the decision. Its text is fit for the preemptor's event.
-type lateRefusal struct{ refusal }
-
-func (r *round) refuse(ctx context.Context, h hold, victims []*v1.Pod) error {
-	klog.FromContext(ctx).Info("Victims have become protected", "preemptor", klog.KObj(r.preemptor), "victims", klog.KObjSlice(victims), "protection", r.d.describe(h))
-	return &lateRefusal{refusal{r.guard.reasons(h)}}
-}
-
-// checkBudgets reads the victims' PDBs from the API server, and returns them if they allow the
-// eviction of all.
-func (r *round) checkBudgets(ctx context.Context, victims ...*v1.Pod) (*ledger.Budgets, error) {
-	var pdbs []*policyv1.PodDisruptionBudget
-	read := map[string]bool{}
-	for _, pod := range victims {
-		if read[pod.Namespace] {
-			continue
-		}
-		read[pod.Namespace] = true
-		list, err := r.d.handle.ClientSet().PolicyV1().PodDisruptionBudgets(pod.Namespace).List(ctx, metav1.ListOptions{})
-		if err != nil {
-			return nil, fmt.Errorf("reading the PDBs of namespace %s: %w", pod.Namespace, err)
-		}
-		for i := range list.Items {
-			pdbs = append(pdbs, &list.Items[i])
-		}
+// end reports the round and takes its preemptor to the next phase. After a failure the executor sends
+// that straight back to a decision on the same cached objects, so under a policy it has to back off.
+func (r *round) end(ctx context.Context) {
+	if r.shadow != nil {
+		r.reportShadow(ctx)
 	}
-	live := r.reservation.Live(pdbs, victims)
-	if exceeded := live.Tally().Try(victims); len(exceeded) > 0 {
-		return nil, r.refuse(ctx, heldByBudgets(exceeded...), victims)
-	}
-	return live, nil
-}
-
-// checkRules returns a refusal if minRunTime or neverEvict protects any of the victims now.
-func (r *round) checkRules(ctx context.Context, victims ...*v1.Pod) error {
-	for _, pod := range victims {
-		if rule, until := r.d.policy.protectsPod(pod, time.Now()); rule != noRule {
-			var h hold
-			h.add(rule, until)
-			return r.refuse(ctx, h, []*v1.Pod{pod})
+	cause := context.Cause(r.stopped)
+	if errors.Is(cause, errDone) || errors.Is(cause, errAbandoned) {
+		if r.owner != nil {
+			r.owner.evicted(r)
 		}
+		return
 	}
-	return nil
+	r.err = cause
+	result, reason := EvictionFailed, "an eviction failed."
+	if late, ok := errors.AsType[*lateRefusal](cause); ok {
+		result, reason = EvictionRefused, "an eviction was refused: "+late.Error()
+	}
+	r.d.policy.Reports.eviction(result)
+	logger := klog.FromContext(ctx).WithValues("preemptor", klog.KObj(r.preemptor), "node", r.candidate.Name(),
+		"result", result, "reason", cause)
+	switch {
+	case r.owner == nil:
+		logger.Info("The rest of a pod group stays", "victims", klog.KObjSlice(r.victims))
+	case r.guard != nil:
+		if r.passedOver.Load() { // the next decision is another one
+			r.owner.startOver(afterFailure)
+		}
+		r.owner.backOff(afterFailure, reason)
+		logger.Info("The preemptor backs off")
+	}
 }

@@ -19,18 +19,18 @@ import (
 )
 
 // search is kube-scheduler's own search within the policy, for what the library cannot decide.
-func (g *guard) search(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
-	executor, r := g.executor()
+func (g *guard) search(ctx context.Context, p *preemptor, cycle fwk.CycleState, pod *v1.Pod,
+	statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
+	executor, r := g.executor(p)
 	result, status := g.evaluator(pod, executor).Preempt(ctx, cycle, pod, statuses)
 	if refusal := refused(status.AsError()); refusal != nil {
 		return framework.NewPostFilterResultWithNominatedNode(""), fwk.NewStatus(fwk.Unschedulable, refusal.Error())
 	}
 	if status.IsSuccess() {
+		r.node = result.NominatedNodeName
 		if err := r.carryOut(ctx); err != nil {
 			return nil, fwk.AsStatus(err)
 		}
-		r.node = result.NominatedNodeName
-		g.d.evictions.begin(pod.UID, r)
 	}
 	if result == nil && status.IsRejected() && len(g.held.rules) > 0 { // extenders left no node
 		reasons := append(g.note(g.held), g.vetoes...)
@@ -70,7 +70,7 @@ func (r guardedDryRun) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleS
 
 	// Protected victims are let in rule by rule, only to learn which rule is in the way.
 	var status *fwk.Status
-	for rule := noRule; rule <= RuleNeverEvict; rule++ {
+	for rule := noRule; rule <= RuleBackoff; rule++ {
 		if rule != noRule && len(p.holds[rule].rules) == 0 {
 			continue
 		}

@@ -9,7 +9,6 @@ import (
 	"k8s.io/klog/v2"
 	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 	fwk "k8s.io/kube-scheduler/framework"
-	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
 	"example.com/preemption/kube/stable/ledger"
 )
@@ -33,32 +32,52 @@ const (
 	ShadowUnknown      ShadowResult = "unknown"       // the library does not decide, as for a pod group
 )
 
-// shadow leaves the decision to kube-scheduler, and keeps the policy's for the comparison. That is
-// made when the evictions start, since only the executor learns the final victims.
+// shadow leaves the decision to kube-scheduler, and keeps the policy's for the comparison.
 func (a *attempt) shadow() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decide()
-	intent := a.decision
+	a.turn.preemptor.intend(a.decision)
 	a.guard, a.decision = nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
-	a.evictions.begin(a.pod.UID, &round{pods: []*v1.Pod{a.pod}, intent: &intent})
 	return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 }
 
-// reportShadow is called before the victims count in the ledger. Guard and intent may be nil.
-func (d *Decider) reportShadow(ctx context.Context, g *guard, intent *Decision, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) {
-	if intent == nil {
-		intent = &Decision{}
+func (p *preemptor) intend(intent Decision) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.intent = intent
+}
+
+// A comparison is the policy's view of a preemption, from before its victims count in the ledger.
+type comparison struct {
+	guard  *guard // nil if the policy is upstream's
+	intent Decision
+	now    time.Time
+}
+
+func (p *preemptor) comparison(g *guard) *comparison {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return &comparison{g, p.intent, time.Now()}
+}
+
+// reportShadow reports a round that has evicted anybody. kube-scheduler repeats one that has failed.
+func (r *round) reportShadow(ctx context.Context) {
+	evicted := slices.DeleteFunc(slices.Clone(r.victims), func(pod *v1.Pod) bool { return !r.lost(pod) })
+	if len(evicted) == 0 {
+		return
 	}
-	victims, violations := c.Victims().Pods, int(c.Victims().NumPDBViolations)
+	d, c, g, intent := r.d, r.candidate, r.shadow.guard, &r.shadow.intent
+	victims, violations := r.victims, int(c.Victims().NumPDBViolations)
 	report := ShadowReport{Result: ShadowUnknown, Spared: map[Rule]int{}}
-	for _, pod := range victims {
-		if rule, _ := d.policy.protectsPod(pod, time.Now()); rule != noRule {
+	for _, pod := range evicted {
+		if rule, _ := d.policy.protectsPod(pod, r.shadow.now); rule != noRule {
 			report.Spared[rule]++
 		}
 	}
 	var violated []*ledger.Budget
 	if g != nil && g.budgets != nil {
-		violations, violated = g.budgets.Violations(victims), g.budgets.Tally().Try(victims)
-		if saved := violations - intent.Violations; saved > 0 && (g.respects() || intent.Outcome == Preempts) {
+		violations, violated = g.budgets.Violations(victims), g.budgets.Tally().Try(evicted)
+		saved := g.budgets.Violations(evicted) - intent.Violations
+		if saved > 0 && (g.respects() || intent.Outcome == Preempts) {
 			report.Spared[RuleBudgets] = saved
 		}
 	}
@@ -72,7 +91,8 @@ func (d *Decider) reportShadow(ctx context.Context, g *guard, intent *Decision, 
 		report.Result = ShadowOtherVictims
 	}
 	if report.Result == ShadowHeldBack || report.Result == ShadowOtherVictims || len(report.Spared) > 0 {
-		klog.FromContext(ctx).Info("The shadow policy would have decided otherwise", "preemptor", klog.KObj(preemptor), "result", report.Result,
+		klog.FromContext(ctx).Info("The shadow policy would have decided otherwise",
+			"preemptor", klog.KObj(r.preemptor), "result", report.Result,
 			"node", c.Name(), "victims", klog.KObjSlice(victims), "policyNode", intent.Node, "policyVictims", klog.KObjSlice(intent.Victims),
 			"violatedPDBs", namesOf(slices.Values(violated)), "violationsSaved", report.Spared[RuleBudgets], "minRunTime", report.Spared[RuleMinRunTime], "neverEvict", report.Spared[RuleNeverEvict])
 	}

@@ -302,7 +302,7 @@ func TestExtenderNamesProtectedPod(t *testing.T) {
 func TestResizeKeepsThePolicy(t *testing.T) {
 	s := guarded()
 	s.nodes, s.pods = s.nodes[:2], s.pods[:2]
-	growing := pod("growing", "n1", 100, 2000, 0)
+	growing := resized(urgent("growing"), "n1")
 	b := newPolicyBench(t, s)
 	b.wantHeld(growing, decide.RuleBudgets, byWeb)
 	if d := b.last(); !strings.Contains(d.Reason, "resize") {

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -154,4 +155,92 @@ func TestWaitingGroupHasMadeNoRoom(t *testing.T) {
 	if status := b.scheduleGang(member); b.requests() != "delete refill" {
 		t.Errorf("%v, requests %q; want refill evicted without a back-off", status, b.requests())
 	}
+}
+
+// oldAndYoung has one node with room for two urgent pods. Only old may be evicted so far.
+func oldAndYoung() setup {
+	s := setup{args: Args{MinRunTime: "1h"}, nodes: []*v1.Node{node("n1", 4000)},
+		pods: []*v1.Pod{pod("old", "n1", 10, 2000, 1), pod("young", "n1", 10, 2000, 0)}}
+	s.pods[1].Status.StartTime.Time = time.Now()
+	return s
+}
+
+// waitsOn schedules a pod that evicts nobody, and returns the node that it is nominated to.
+func (b *policyBench) waitsOn(path string, p *v1.Pod) string {
+	b.t.Helper()
+	b.result = nil
+	status := b.attempt(path, p)
+	if deleted := b.deleted(); len(deleted) > 0 || !strings.Contains(status.Message(), "minRunTime") {
+		b.t.Fatalf("%s: %v, deleted %v; want it to wait", p.Name, status, deleted)
+	}
+	if b.result != nil && b.result.NominatedNodeName != "" {
+		b.nominated["n1"] = append(b.nominated["n1"], p)
+	}
+	if slices.Contains(b.nominated["n1"], p) {
+		p.Status.NominatedNodeName = "n1"
+	}
+	return p.Status.NominatedNodeName
+}
+
+func TestWaiterDelaysNoPodThatHasMadeItsRoom(t *testing.T) {
+	for priority, want := range map[int32]string{50: "", 100: "", 200: "n1"} {
+		eachPreemptor(t, oldAndYoung, func(t *testing.T, s setup, path string) {
+			b, first := newPolicyBench(t, s), pod("first", "", priority, 2000, 0)
+			b.wantEvicts(first, "n1", "old")
+			second := urgent("second")
+			if priority < 100 {
+				second = pod("second", "", 100, 4000, 0) // or it would take the first's room
+			}
+			if got := b.waitsOn(path, second); got != want {
+				t.Fatalf("beside a nominee of priority %d the waiter is nominated to %q, want %q", priority, got, want)
+			}
+			if priority != 100 {
+				return
+			}
+			bound := pod("first", "n1", priority, 2000, 0)
+			b.replacePods(s.nodes, bound, s.pods[1])
+			clear(b.nominated)
+			b.wantActivated("second")
+			if got := b.waitsOn(path, second); got != "n1" {
+				t.Errorf("once the first runs the waiter is nominated to %q", got)
+			}
+		})
+	}
+}
+
+// Two equals would each need both pods' room, and so wait for the later run time.
+func TestOneWaiterOfAPriorityKeepsTheRoom(t *testing.T) {
+	for priority, want := range map[int32]string{50: "n1", 100: ""} {
+		eachPreemptor(t, oldAndYoung, func(t *testing.T, s setup, path string) {
+			s.pods[0].Status.StartTime.Time = time.Now()
+			b, first := newPolicyBench(t, s), pod("first", "", priority, 2000, 0)
+			b.waitsOn("library", first)
+			if got := b.waitsOn(path, urgent("second")); got != want {
+				t.Errorf("beside a waiter of priority %d the second is nominated to %q, want %q", priority, got, want)
+			}
+			if priority == 100 && b.waitsOn("library", first) != "n1" {
+				t.Error("the first has lost its nomination")
+			}
+		})
+	}
+}
+
+// A more important pod's victim terminates on the node.
+func TestWaiterDoesNotWaitForAnothersVictim(t *testing.T) {
+	eachPreemptor(t, oldAndYoung, func(t *testing.T, s setup, path string) {
+		s.pods[0].DeletionTimestamp = new(metav1.Now())
+		s.pods[0].Status.Conditions = []v1.PodCondition{
+			{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler},
+		}
+		b, a := newPolicyBench(t, s), urgent("a")
+		b.nominated["n1"] = []*v1.Pod{pod("rival", "", 200, 2000, 0)}
+		if got := b.waitsOn(path, a); got != "n1" {
+			t.Fatalf("nominated to %q", got)
+		}
+		s.pods[1].Status.StartTime.Time = time.Now().Add(-2 * time.Hour)
+		b.replacePods(s.nodes, s.pods[0], s.pods[1].DeepCopy())
+		if status := b.attempt(path, a); b.requests() != "delete young" {
+			t.Errorf("%v, requests %q; want young evicted", status, b.requests())
+		}
+	})
 }

@@ -145,7 +145,7 @@ func (b *burst) run(c *cluster, keepsPDBs bool, start func() *controlplane.Proce
 		o         = outcome{pdbs: len(b.pdbs), preemptors: len(b.preemptors)}
 	)
 	killAt := 1 + b.random.IntN(3)
-	c.onDelete.Store(new(func(w http.ResponseWriter, forward func(http.ResponseWriter)) {
+	c.onDelete.Store(new(func(w http.ResponseWriter, _ string, forward func(http.ResponseWriter)) {
 		mu.Lock()
 		deletions++
 		kill, fail := b.seed%5 == 0 && deletions == killAt, b.seed%5 == 1 && b.random.IntN(2) == 0

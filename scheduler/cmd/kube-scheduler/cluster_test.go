@@ -10,6 +10,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -51,7 +52,7 @@ type cluster struct {
 	client     kubernetes.Interface
 	kubeconfig string // the schedulers'
 	// onDelete, if set, handles the schedulers' deletions and evictions of pods.
-	onDelete atomic.Pointer[func(w http.ResponseWriter, forward func(http.ResponseWriter))]
+	onDelete atomic.Pointer[func(w http.ResponseWriter, pod string, forward func(http.ResponseWriter))]
 }
 
 func startCluster(t *testing.T) *cluster {
@@ -76,7 +77,10 @@ func startCluster(t *testing.T) *cluster {
 		Transport: transport, FlushInterval: -1, ErrorLog: log.New(io.Discard, "", 0)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if handle := c.onDelete.Load(); handle != nil && removesPod(r) {
-			(*handle)(w, func(w http.ResponseWriter) { proxy.ServeHTTP(w, r) })
+			pod := path.Base(strings.TrimSuffix(r.URL.Path, "/eviction"))
+			// Once forward has returned, the API server is done with the request.
+			r = r.WithContext(context.WithoutCancel(r.Context()))
+			(*handle)(w, pod, func(w http.ResponseWriter) { proxy.ServeHTTP(w, r) })
 			return
 		}
 		proxy.ServeHTTP(w, r)

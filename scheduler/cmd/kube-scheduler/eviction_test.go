@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -20,7 +21,7 @@ import (
 func (c *cluster) before(change func() error) {
 	t := c.t
 	var once sync.Once
-	c.onDelete.Store(new(func(w http.ResponseWriter, forward func(http.ResponseWriter)) {
+	c.onDelete.Store(new(func(w http.ResponseWriter, _ string, forward func(http.ResponseWriter)) {
 		once.Do(func() {
 			if err := change(); err != nil {
 				t.Error(err)
@@ -44,12 +45,37 @@ func (c *cluster) awaitPreempted(name string) {
 	c.awaitEvent(name, "Preempted by pod ")
 }
 
+// deny has admission deny requests about a pod, apart from a kubelet's deletion. Try makes one.
+func (c *cluster) deny(operation, resource, pod string, try func(dryRun metav1.DeleteOptions) error) {
+	c.Kubectl(c.t, fmt.Sprintf(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: %[3]s}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [%[1]s], resources: [%[2]s], resourceNames: [%[3]s]}
+  validations:
+  - expression: "has(request.options.gracePeriodSeconds) && request.options.gracePeriodSeconds == 0"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: %[3]s}
+spec: {policyName: %[3]s, validationActions: [Deny]}
+`, operation, resource, pod), "create", "-f", "-")
+	c.await("the admission policy", func() bool {
+		err := try(metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})
+		return err != nil && strings.Contains(err.Error(), "denied request")
+	})
+}
+
 // The scheduler has the shipped roles, and in the end those without pods/eviction.
 func TestEvictions(t *testing.T) {
 	c := startCluster(t)
 	c.StartControllers(t, "disruption")
 	config := sample(t, append(slices.Clone(respected), "# neverEvict", "neverEvict", "leaderElect: true", "leaderElect: false")...)
 	const warning = "Allow the scheduler to create pods/eviction"
+	const deadline = "the evictions have taken too long"
 	// A pod of web can be preempted; the other runs where the preemptor does not fit.
 	twoOfWeb := func(prefix string) {
 		c.node("large", 2)
@@ -89,6 +115,71 @@ func TestEvictions(t *testing.T) {
 		c.pod(large)
 		c.start("", config)
 		c.awaitPreempted("changed-victim")
+	})
+
+	// client-go would repeat the request after the ten seconds, without the round's knowledge.
+	t.Run("no hidden retry", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("throttled")
+		c.onDelete.Store(new(func(w http.ResponseWriter, _ string, _ func(http.ResponseWriter)) {
+			w.Header().Set("Retry-After", "10")
+			http.Error(w, "injected", http.StatusTooManyRequests)
+		}))
+		c.pod(large)
+		scheduler := c.start("", config)
+		c.await("a back-off", func() bool { return strings.Contains(scheduler.Output(), "The preemptor backs off") })
+		if strings.Contains(scheduler.Output(), deadline) {
+			t.Error("the request was repeated until the deadline")
+		}
+		c.node("new", 2)
+		c.awaitRunning("urgent", 1)
+		c.wantRunning("throttled", 2)
+	})
+
+	t.Run("the deadline", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("hanging")
+		var asked atomic.Bool
+		c.onDelete.Store(new(func(http.ResponseWriter, string, func(http.ResponseWriter)) {
+			asked.Store(true)
+			<-t.Context().Done()
+		}))
+		c.pod(large)
+		scheduler := c.start("", config)
+		c.await("an eviction", asked.Load)
+		c.node("new", 2)
+		c.awaitRunning("urgent", 1)
+		c.wantRunning("batch", 1)
+		if !strings.Contains(scheduler.Output(), deadline) {
+			t.Error("the log does not name the deadline")
+		}
+	})
+
+	t.Run("admission denies an eviction", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("denied")
+		c.node("other", 2)
+		c.pod(podSpec{name: "important", node: "other", priority: 30, cpu: 2})
+		c.deny("CREATE", "pods/eviction", "denied-victim", func(dryRun metav1.DeleteOptions) error {
+			return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{
+				ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "denied-victim"}, DeleteOptions: &dryRun})
+		})
+		c.pod(large)
+		c.start("", config)
+		c.awaitPreempted("important")
+		c.awaitRunning("urgent", 1)
+		c.wantRunning("batch", 1)
+	})
+
+	t.Run("admission of deletions does not see an eviction", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("unseen")
+		c.deny("DELETE", "pods", "unseen-victim", func(dryRun metav1.DeleteOptions) error {
+			return c.client.CoreV1().Pods(namespace).Delete(t.Context(), "unseen-victim", dryRun)
+		})
+		c.pod(large)
+		c.start("", config)
+		c.awaitPreempted("unseen-victim")
 	})
 
 	t.Run("the label comes and goes", func(t *testing.T) {

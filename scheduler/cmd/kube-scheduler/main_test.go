@@ -79,7 +79,7 @@ func TestOnControlPlane(t *testing.T) {
 		c.urgent("urgent-a")
 		c.urgent("urgent-b")
 		var requests atomic.Int32
-		c.onDelete.Store(new(func(w http.ResponseWriter, forward func(http.ResponseWriter)) {
+		c.onDelete.Store(new(func(w http.ResponseWriter, _ string, forward func(http.ResponseWriter)) {
 			if requests.Add(1) <= 3 {
 				http.Error(w, "injected", http.StatusInternalServerError)
 			} else {

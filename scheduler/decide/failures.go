@@ -1,0 +1,85 @@
+package decide
+
+import (
+	"maps"
+	"strings"
+	"sync"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// maxDenials in a row make a victim one to pass over. Fewer may be a passing condition, for which no
+// more important pod should be evicted.
+const maxDenials = 3
+
+// afterDenials is for how long. One more denial renews it.
+var afterDenials = cause{30 * time.Second, 5 * time.Minute}
+
+// denied reports an admission webhook's or policy's no. They choose the code, so only the text tells.
+func denied(err error) bool {
+	return strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
+}
+
+// failures are the victims whose last eviction has failed.
+type failures struct {
+	mu    sync.Mutex
+	byUID map[types.UID]failure
+}
+
+type failure struct {
+	victim  *v1.Pod
+	at      time.Time
+	denials int
+	delay   time.Duration
+	until   time.Time // it is passed over until then
+}
+
+// note records a failure, and reports whether the victim is passed over from now on.
+func (f *failures) note(victim *v1.Pod, err error) (passedOver bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	x := f.byUID[victim.UID]
+	x.victim, x.at = victim, time.Now()
+	if denied(err) {
+		x.denials++
+	} else {
+		x.denials = 0
+	}
+	if x.denials >= maxDenials && !x.at.Before(x.until) {
+		x.delay = afterDenials.next(x.delay)
+		x.until = x.at.Add(x.delay)
+	}
+	f.byUID[victim.UID] = x
+	return x.at.Before(x.until)
+}
+
+func (f *failures) has(victim *v1.Pod) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, failed := f.byUID[victim.UID]
+	return failed
+}
+
+// passedOver returns until when each of the victims is that are passed over now.
+func (f *failures) passedOver(now time.Time) map[types.UID]time.Time {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	until := map[types.UID]time.Time{}
+	for uid, x := range f.byUID {
+		if now.Before(x.until) {
+			until[uid] = x.until
+		}
+	}
+	return until
+}
+
+// prune forgets the victims that are gone, or that nobody has tried for long.
+func (f *failures) prune(exists func(*v1.Pod) bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	maps.DeleteFunc(f.byUID, func(_ types.UID, x failure) bool {
+		return !exists(x.victim) || time.Since(x.at) > 2*afterDenials.longest
+	})
+}

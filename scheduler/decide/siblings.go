@@ -1,0 +1,53 @@
+package decide
+
+import (
+	"context"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+)
+
+// siblings are the Deciders of one scheduler's profiles, which share its nominations. Nil has none.
+type siblings struct {
+	mu        sync.Mutex
+	byProfile map[string]*Decider
+}
+
+var schedulers sync.Map // informers.SharedInformerFactory to *siblings
+
+// join adds the Decider to those of its scheduler, for as long as the context lasts.
+func (d *Decider) join(ctx context.Context) {
+	factory := d.handle.SharedInformerFactory()
+	s, _ := schedulers.LoadOrStore(factory, &siblings{byProfile: map[string]*Decider{}})
+	context.AfterFunc(ctx, func() { schedulers.Delete(factory) })
+	d.siblings = s.(*siblings)
+	d.siblings.mu.Lock()
+	defer d.siblings.mu.Unlock()
+	d.siblings.byProfile[d.handle.ProfileName()] = d
+}
+
+func (s *siblings) serve(schedulerName string) bool {
+	if s == nil {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.byProfile[schedulerName] != nil
+}
+
+// waiters returns the pods that are nominated only to wait.
+func (s *siblings) waiters() sets.Set[types.UID] {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	waiters := sets.New[types.UID]()
+	for _, d := range s.byProfile {
+		d.preemptors.sweep(func(_ types.UID, p *preemptor) bool {
+			if p.phase == phaseWaiting {
+				waiters.Insert(uidsOf(p.pods)...)
+			}
+			return true
+		})
+	}
+	return waiters
+}
