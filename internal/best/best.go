@@ -12,7 +12,9 @@
 //
 // A branch is cut off where what is undecided cannot make up what is missing,
 // where nothing has to go any more (whatever else goes could be spared), and
-// where a lower bound is worse than the best set so far; bounds.go has the bounds.
+// where a lower bound is worse than the best set so far; bounds.go has the bounds,
+// prices.go a Lagrangian one on the sum, and cost.go one on the caller's cost. Two
+// greedy sets are the first to beat.
 package best
 
 import (

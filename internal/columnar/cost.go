@@ -52,7 +52,9 @@ func (x *search) evictedCost(r *row) (total score.Total) {
 }
 
 // leastCost bounds the cost of any residents, from one on, that make up the shortages. In each
-// dimension one of them goes whole, and none frees it at less than the best cost per amount.
+// dimension one of them goes whole, and none frees it at less than the best cost per amount; what
+// a resident frees counts only up to the shortage. This takes about as long as a reprieve, so it
+// pays only before a slower evaluation, as with hooks or the best victims.
 func (x *search) leastCost(r *row, from int) int64 {
 	least := int64(0)
 	for _, s := range x.short {

@@ -20,12 +20,23 @@
 // ends as soon as it comes to more victims than the best has. Where a caller's hooks have a say,
 // [Query.Decide] has the last word on these nodes.
 //
-// Invariants, each with its proof in docs/engine.md:
+// # Why it is exact
 //
-//   - a plane is never less than what evictions up to its level can make
-//     available, so a node that a plane rules out is out;
-//   - a bound is never greater than the score that evaluation would find, so a
-//     node that a bound rules out cannot be the best;
-//   - equal scores are decided by the lower index, so the visiting order does not
-//     matter.
+// A node is skipped only if its bound and its index are behind the best so far, which only
+// improves. So the result is the least score over all nodes, and the first of equals, in whatever
+// order they are visited. That rests on two invariants:
+//
+//   - a plane is never less than what evictions up to its level can make available, so a node
+//     that a plane rules out is out (enough.go);
+//   - a bound is never greater than the score that evaluation would find, so a node that a bound
+//     rules out cannot be the best (bound.go).
+//
+// Each shortcut has its proof beside it: within.go for the number of victims, lineup.go for the
+// first victim, greedy.go for the early exit, outcomes.go for the victims that the reprieve takes
+// beyond the fewest, alike.go for identical nodes, cost.go for eviction costs, and verify.go for a
+// caller's hooks.
+//
+// Rounding and overflow only loosen a bound. The sums in tops.go are rounded up by more than
+// float32 can lose, and sums over violations saturate. The caller refuses pods whose requests on a
+// node do not sum to an int64. Sums of eviction costs have 128 bits.
 package columnar

@@ -11,6 +11,10 @@ func (p *plane) lanesOf(block int) uint64 { return ^uint64(0) >> (blockSize - p.
 // enough returns which of the nodes of a mask have what is demanded, where violations
 // add as much as that many of the largest violators take. Seats are then left
 // aside.
+//
+// No node is missed: if its victims include s spent ones and the first is of level k, the clean
+// plane of k and the s largest spent requests cover the demand. Each spent victim violates, so the
+// node appears by the round for its violations, at level k at the latest.
 func (x *search) enough(p *plane, block int, violations int64, mask uint64) uint64 {
 	within := reach{}
 	if violations > 0 {

@@ -8,8 +8,10 @@ import (
 )
 
 // The reprieve of a node by arithmetic, in a look at the residents from the first victim
-// on. docs/engine.md, "Why it is exact", has the proofs; evaluate.go its
-// slow twin, resident by resident.
+// on. evaluate.go finds the same, resident by resident.
+//
+// Violators are put back first. So if the others suffice no budget is violated, and otherwise the
+// first violator to be evicted is found as a first victim is, among the violators.
 
 // A shortage is a dimension in which something is missing with no resident gone. The
 // others keep no resident from being put back.
@@ -207,7 +209,10 @@ func (x *search) victimsToWin(k int, violations int64) int64 {
 	return (b.Sum-score.Weight(x.levels[k].low))/lightest + 1
 }
 
-// limitFrom returns the limit for a node without violations, by its first victim.
+// limitFrom returns the limit for a node without violations, by its first victim. Against a best
+// without violations and with the same top, each victim weighs at least the lowest priority, so
+// the best's sum limits their number. The largest and smallest requests from the first victim on
+// often show that this limit cannot be met (mayDo). It holds only where arithmetic is final.
 func (x *search) limitFrom(r *row, node, first int) limit {
 	b, priority := &x.bestScore, r.priorities[first]
 	top := int64(priority)

@@ -24,7 +24,8 @@ const (
 //
 // Invariants, but for stale rows, whose count alone is right at once: clean and late are
 // exact, and prospects a little above. These, latest and recent may also go on counting some
-// that have come to violate for sure. docs/engine.md says what a search makes of them.
+// that have come to violate for sure. That only lowers bounds, and an evaluation reads the
+// budgets themselves.
 type level struct {
 	low, high int32
 	count     int // residents

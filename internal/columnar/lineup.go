@@ -57,7 +57,9 @@ const none = -1
 
 // cut returns the place of the first victim: of the least important resident that, with
 // those behind it, makes up for what is missing; none if all together that may go do not.
-// Those before it stay and it goes, whatever becomes of those behind it.
+// Those before it stay and it goes, whatever becomes of those behind it: each of the former is put
+// back while it and all behind it are still gone, which is enough, and those behind it alone are
+// not. For the same reason every feasible set has a victim at this place or before it.
 func (x *search) cut(l *lineup) int {
 	place := x.cutAny(l)
 

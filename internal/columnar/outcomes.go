@@ -9,7 +9,12 @@ import (
 
 // The greedy does not choose its victims, it comes to them, so that mostly it takes more
 // than as many of the largest would be. How it may end with so many, whatever is asked for,
-// is the outcome of a row. docs/engine.md, "Outcomes", has the proof.
+// is the outcome of a row. It has nothing to do with the outcome of a decision.
+//
+// Proof: let the first victim be the J-th resident from the end. In some dimension less is left
+// over than it requests, and the residents that stay behind it fit into that. If at most k can,
+// there are at least J - k victims, less those whose budget may yet make them violators. That
+// gives, for each number of victims, the most that may be missing. Rows with groups have no bound.
 //
 // To find an outcome takes longer than to go through the row. So they are found by searches
 // that go through very many nodes, some by each, and kept for all that come after.

@@ -1,7 +1,7 @@
 package columnar
 
-// Evaluations by a policy; docs/policies.md defines what each has to find, and says why
-// the bounds of the search hold for all of them.
+// Evaluations by a policy; docs/policies.md defines what each has to find. The bounds of the
+// search hold for every feasible set, so a node that they exclude has no winning set by any policy.
 
 import (
 	"math"

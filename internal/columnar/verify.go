@@ -7,6 +7,24 @@ import (
 
 // What the search does for a caller's hooks: it supplies nodes by bounds that hold whatever they
 // answer, and leaves the evaluation to Query.Decide.
+//
+// Proof: every set of victims that the filters accept, monotone or not, is accepted by arithmetic,
+// and the bounds hold for all such sets. Eligible, Accept and respected budgets only remove sets or
+// nodes, and a node counts as the best only after Accept has agreed. With trailing custom orders
+// the best loses every tie, so all equals are evaluated and collected (keepTies).
+//
+// Compare may list any victim first, so the top is bounded only by the node's lowest priority. The
+// other criteria do not depend on the order, and violations still include every spent victim.
+//
+// With monotone filters the reprieve keeps the lexicographically greatest feasible set: what is
+// refused once is refused beside more. So if the preemptor fits beside all that arithmetic keeps,
+// it fitted at every step, and one fit test confirms the proposal. That does not hold where a group
+// has a share of the node, since the group may reach nodes that a filter looks at.
+//
+// AnyPriority only raises the ceiling below which residents may go (Query.Raised), to at least
+// 2,000,000,000, and Eligible narrows as before, so every bound holds. The caller must turn off its
+// shortcuts that assume victims of lower priority: those by which pod affinity and topology spread
+// rule a node out.
 
 // verify has Decide evaluate a node. Unless violations is undecided, x.evicted is the proposal.
 func (x *search) verify(node int, violations int64) {

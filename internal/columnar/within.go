@@ -7,7 +7,11 @@ import (
 
 // The search of one level for nodes that need no violation: by how many victims these take
 // at least, and where that is the same blocks whose victims may have started late come first.
-// docs/engine.md, "Number of victims", has the proof.
+//
+// Proof: each victim adds to the score, so if the best costs less than any node with n victims
+// can, the level is done. If it costs the same but for the start, only nodes with late enough
+// starts remain. In the lowest level the victims that started late enough must also suffice
+// together, which level.recent tells.
 
 // searchLevel looks at the nodes that have enough with the clean residents up to level k
 // gone. Nodes that have enough below have been closed, or are worse than the best.
