@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/score"
 )
 
 // bestSteps bounds the search for the best victims on a node, in steps of some
@@ -54,6 +55,7 @@ func SelectBestVictimsOnNode(c NodeCase, orders ...Order) (Selection, error) {
 	// The problem in numbers. Filters that these do not tell all about are asked in
 	// the search, and none counts as monotone where a victim has pods on other nodes.
 	sortByImportance(victims, c.Compare)
+	withoutQuirks(c.DryRun)
 	test := c.fitTest()
 	p := best.Problem{Order: order, Respect: c.BudgetPolicy == BudgetsRespected, Steps: bestSteps}
 	numbers := c.pose(&p, test, victims)
@@ -245,6 +247,7 @@ type arithmetic struct {
 	amounts []quantity
 	ports   []*portsRun
 	whole   bool // there are no other filters
+	refused bool // by a filter that looks at the node alone
 }
 
 // quantity is one dimension: what is missing and what a pod takes.
@@ -266,7 +269,9 @@ func (a *arithmetic) read(run DryRun) {
 		}
 	case *portsRun:
 		a.ports = append(a.ports, r)
-	case fixedStatus, fitsEverywhere:
+	case fixedStatus:
+		a.refused = a.refused || !Status(r).Fits()
+	case fitsEverywhere:
 	default:
 		a.whole = false
 	}
@@ -278,15 +283,16 @@ func (a *arithmetic) clashes(p *Pod) bool {
 	return slices.ContainsFunc(a.ports, func(r *portsRun) bool { return clashes(r.want, p.HostPorts) > 0 })
 }
 
-// saturated adds and stops at the ends of int64. Sums of requests on a node fit, but
-// not what is missing of them beside a demand at the end of the range.
-func saturated(a, b int64) int64 {
-	sum := a + b
-	if (sum < a) == (b < 0) {
-		return sum
+// portsTaken returns the ports as dimensions: what is missing is the pods that hold them.
+func (a *arithmetic) portsTaken() (list []quantity) {
+	for _, r := range a.ports {
+		holds := func(p *Pod) int64 { return int64(min(clashes(r.want, p.HostPorts), 1)) }
+		list = append(list, quantity{int64(len(r.holders)), holds})
 	}
-	return math.MaxInt64 ^ b>>63 // the end in the direction of b
+	return list
 }
+
+func saturated(a, b int64) int64 { return score.Saturated(a, b) }
 
 // oracle asks the filters, all of them, the built-in ones too: numbers only keep the
 // search from asking where the answer is known.

@@ -62,6 +62,8 @@ type Cluster struct {
 	// inGroup lists the bound pods that name a pod group, known or not.
 	inGroup map[objectKey][]int32
 
+	leaving idSet // the bound pods that are terminating
+
 	queues        queueState
 	elasticGroups int
 
@@ -82,6 +84,7 @@ type nodeSlot struct {
 	pods      []*Pod
 	committed committed // kept so that no sum that a decision can form overflows
 	ports     int       // pods with host ports
+	leaving   int       // pods that are terminating
 }
 
 // Release returns the release under whose rules the cluster was compiled.

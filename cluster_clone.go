@@ -84,6 +84,7 @@ func (c *Cluster) Clone() *Cluster {
 		nominated:   make(map[string][]*Pod, len(c.nominated)),
 		nominations: maps.Clone(c.nominations),
 		nominees:    maps.Clone(c.nominees),
+		leaving:     maps.Clone(c.leaving),
 		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite), c.groups.custom},
 		namespaces:  maps.Clone(c.namespaces),
 	}

@@ -25,8 +25,8 @@ import (
 // Pods and budgets are replaced by changed copies; the caller's stay as they are.
 // Pods that were terminating already stay as they are and charge no budget,
 // as the eviction API does; but up to 1.34 they too become [TerminatingByPreemption],
-// so that the preemptor waits for them. A decision that asks for nothing, because the
-// preemptor fits, waits or is ineligible, is a no-op.
+// so that the preemptor waits for them. A decision that the preemptor waits or is ineligible is a
+// no-op, and so is one that it fits, unless that has nominations to clear.
 //
 // The decision may have been made on a [Cluster.Clone], or before some updates.
 // What counts is that the cluster still has what the decision is about: the node,
@@ -56,12 +56,16 @@ func (c *Cluster) Commit(r *Result) error {
 	}
 	m.evict(r.Victims)
 	m.checkProtections(r.Budgets)
-	m.clear(r.ClearNominations, r.Node)
+	m.clear(r.ClearNominations, r.Preemptor, r.Node)
 	return m.apply()
 }
 
 // CommitGroup is [Cluster.Commit] for a gang: each member is nominated to its
 // assignment. Members without one keep the nomination that they have.
+//
+// With [ClusterState.CustomGroups] or tenants, the members' [PodGroup] is replaced by a copy whose
+// priority is at least the gang's, so that the nominations hold at that. Members that name no group
+// hold at their own priority.
 func (c *Cluster) CommitGroup(r *GangResult) error {
 	if r == nil || slices.ContainsFunc(r.Assignments, func(a Assignment) bool { return a.Pod == nil }) {
 		return errors.New("preemption: commit: the result has an assignment without a pod")
@@ -81,8 +85,32 @@ func (c *Cluster) CommitGroup(r *GangResult) error {
 	}
 	m.evict(r.Victims)
 	m.checkProtections(r.Budgets)
-	m.clear(r.ClearNominations, nodes...)
-	return m.apply()
+	if len(nodes) > 0 {
+		m.clear(r.ClearNominations, r.Assignments[0].Pod, nodes...)
+	}
+	if err := m.apply(); err != nil {
+		return err
+	}
+	if r.Nomination == SetNomination && r.Gang != nil && c.beyondUpstream() {
+		for _, a := range r.Assignments {
+			c.raiseGroup(a.Pod, r.Gang.Priority)
+		}
+	}
+	return nil
+}
+
+// raiseGroup has the nominations of a member's group hold at a priority. A group that the cluster
+// lacks is added only if the member needs it.
+func (c *Cluster) raiseGroup(member *Pod, priority int32) {
+	key := objectKey{member.Namespace, member.Group}
+	raised := PodGroup{Namespace: key.namespace, Name: key.name, Priority: member.Priority}
+	if g := c.groups.pod[key]; g != nil {
+		raised = *g
+	}
+	if member.Group != "" && raised.Priority < priority {
+		raised.Priority = priority
+		c.regroup([]objectKey{key}, func() { c.setPodGroup(key, &raised) })
+	}
 }
 
 // checkDecision returns an error if a decision is not in one piece: every victim has
@@ -210,13 +238,16 @@ func (m *commitment) forget(p *Pod) {
 	}
 }
 
-// clear takes the nomination to one of these nodes from pods of lower priority.
-func (m *commitment) clear(pods []*Pod, nodes ...*Node) {
+// clear takes the nomination from pods of lower priority: to one of these nodes or, for quota in the
+// preemptor's queue, to any.
+func (m *commitment) clear(pods []*Pod, preemptor *Pod, nodes ...*Node) {
+	c := m.cluster
 	for _, p := range pods {
-		to := func(n *Node) bool { return n.Name == m.cluster.nominationOf(p) }
-		i := slices.IndexFunc(nodes, to)
+		to := c.nominationOf(p)
+		i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Name == to })
+		forQuota := len(c.queues.list) > 0 && to != "" && preemptor != nil && preemptor.Queue == p.Queue
 		if id := m.find(stepClearNomination, p, nodes[max(i, 0)].Name); id >= 0 {
-			if i < 0 {
+			if i < 0 && !forQuota {
 				m.refuse(stepClearNomination, p, nodes[0].Name, fmt.Errorf("%w: it is not nominated to the node", ErrStale))
 			}
 			m.cleared = append(m.cleared, id)

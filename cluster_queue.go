@@ -16,7 +16,7 @@ type queueState struct {
 	usage     quota.Usage
 	nominated quota.Usage // the part of usage that is nominated pods
 	members   []int       // by queue: its pods, whatever their state
-	ofPod     []int32     // by pod: its queue, or the complement (^) if it is bound and terminating
+	ofPod     []int32     // by pod: its queue, or the complement (^) if it holds nothing governed
 	amounts   []int64     // scratch of updates
 }
 
@@ -50,7 +50,7 @@ func (c *Cluster) QueueUse(name string) Resources {
 
 // SetQueue adds the queue, or replaces the one of the same name. It is an error if its parent is
 // unknown or has pods, if it would be its own ancestor, or if an amount is negative. It takes
-// O(queues), and O(pods) if it is the first to name a resource.
+// O(queues), and O(pods) if it is the first to name a resource or the last to guarantee one.
 func (c *Cluster) SetQueue(q *Queue) error {
 	if q == nil {
 		return errors.New("preemption: the queue is nil")
@@ -70,7 +70,7 @@ func (c *Cluster) SetQueue(q *Queue) error {
 			q.Name, q.Parent, plural(c.queues.members[i+1], "pod"))
 	}
 	c.ready()
-	if old := &c.queues; len(old.list) > 0 {
+	if old := &c.queues; len(old.list) > 0 && old.usage.GovernsAs(tree) {
 		if usage, ok := old.usage.Carry(tree); ok {
 			old.list, old.usage = list, usage
 			old.nominated, _ = old.nominated.Carry(tree)
@@ -131,7 +131,7 @@ func (c *Cluster) countQueues(list []*Queue, tree *quota.Tree) {
 		members: make([]int, tree.Len()), ofPod: make([]int32, len(c.pods.entries))}
 	for id := range c.pods.entries {
 		if c.pods.entries[id].pod != nil {
-			c.enterQueue(int32(id))
+			c.countInQueue(int32(id))
 		}
 	}
 }
@@ -169,8 +169,16 @@ func (c *Cluster) checkQueue(p *Pod) error {
 	return nil
 }
 
-// enterQueue counts a pod that has its place in the cluster.
+// enterQueue counts a pod that has its place in the cluster: as terminating, and in its queue.
 func (c *Cluster) enterQueue(id int32) {
+	if e := c.pods.at(id); e.pod.Termination != NotTerminating && e.home != none {
+		c.leaving[id] = struct{}{}
+		c.home(e).leaving++
+	}
+	c.countInQueue(id)
+}
+
+func (c *Cluster) countInQueue(id int32) {
 	s := &c.queues
 	if len(s.list) == 0 {
 		return
@@ -178,13 +186,12 @@ func (c *Cluster) enterQueue(id int32) {
 	for int(id) >= len(s.ofPod) {
 		s.ofPod = append(s.ofPod, 0)
 	}
-	e := c.pods.at(id)
-	q, _ := s.usage.Find(e.pod.Queue)
+	q, _ := s.usage.Find(c.pods.at(id).pod.Queue)
 	s.ofPod[id] = int32(q)
-	if e.home != none && e.pod.Termination != NotTerminating {
+	c.account(id, +1)
+	if !s.usage.Governs(s.amounts) {
 		s.ofPod[id] = ^int32(q)
 	}
-	c.account(id, +1)
 }
 
 // leaveQueue undoes enterQueue, while the pod still has its place.
@@ -192,18 +199,29 @@ func (c *Cluster) leaveQueue(id int32) {
 	if len(c.queues.list) > 0 {
 		c.account(id, -1)
 	}
+	if c.isLeaving(id) {
+		delete(c.leaving, id)
+		c.slotOf(id).leaving--
+	}
 }
 
+// isLeaving reports whether a pod is bound and terminating, without reading it.
+func (c *Cluster) isLeaving(id int32) bool {
+	_, leaving := c.leaving[id]
+	return leaving
+}
+
+// account adds a pod to its queue (+1) or takes it out (-1). It leaves its requests in amounts.
 func (c *Cluster) account(id int32, sign int64) {
 	s := &c.queues
-	q, leaving := c.queueOf(id)
+	q, _ := c.queueOf(id)
 	s.members[q] += int(sign)
-	if leaving || c.pods.at(id).home == none && c.nominations[id] == "" {
-		return
-	}
 	s.amounts = s.amounts[:0]
 	for _, resource := range s.usage.Resources() {
 		s.amounts = append(s.amounts, quotaRequest(c.pods.at(id).pod, resource))
+	}
+	if c.isLeaving(id) || c.pods.at(id).home == none && c.nominations[id] == "" {
+		return
 	}
 	s.usage.Add(q, s.amounts, sign)
 	if c.pods.at(id).home == none {
@@ -211,13 +229,30 @@ func (c *Cluster) account(id int32, sign int64) {
 	}
 }
 
-// queueOf returns the queue of a pod. With queues it also reports whether the pod is terminating.
-func (c *Cluster) queueOf(id int32) (q int, leaving bool) {
+// queueOf returns the queue of a pod, and whether the pod requests a governed resource.
+func (c *Cluster) queueOf(id int32) (q int, governed bool) {
 	if int(id) >= len(c.queues.ofPod) {
 		return quota.Implicit, false
 	}
 	x := c.queues.ofPod[id]
-	return int(max(x, ^x)), x < 0
+	return int(max(x, ^x)), x >= 0
+}
+
+// quotaOf sums what pods use in their queues, by resource. Bound pods that are terminating use nothing.
+func (c *Cluster) quotaOf(pods ...*Pod) []int64 {
+	if len(c.queues.list) == 0 {
+		return nil
+	}
+	resources := c.queues.usage.Resources()
+	sums := make([]int64, len(resources))
+	for _, p := range pods {
+		for r, resource := range resources {
+			if p.NodeName == "" || p.Termination == NotTerminating {
+				sums[r] = saturated(sums[r], quotaRequest(p, resource))
+			}
+		}
+	}
+	return sums
 }
 
 func (s *queueState) clone() queueState {

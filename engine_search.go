@@ -52,7 +52,7 @@ type fastSearch struct {
 	// beyond are requested resources without a dimension. A node that has less in all is out.
 	beyond []demand
 	// dryRuns says that arithmetic is not the whole fit test: an active filter needs dry runs,
-	// pods request a resource of beyond, or nominated pods may hold their place against other queues.
+	// pods request a resource of beyond, or nominated pods may hold their place against higher priorities.
 	dryRuns    bool
 	ports      []HostPort
 	statuses   []knownStatus // what the caller knows of each node; empty without Statuses
@@ -127,7 +127,7 @@ func (f *fastSearch) aim() bool {
 	f.search.Priority = ceiling(f.preemptor.Priority, f.AnyPriority)
 	f.search.Raised = int64(f.search.Priority) - int64(f.preemptor.Priority)
 	f.search.Demands, f.beyond, complete = f.cluster.engine.demandsOf(f.preemptor, f.search.Demands[:0], f.beyond[:0])
-	f.dryRuns = f.active.dryRun || !complete || len(f.cluster.queues.list) > 0 && len(f.cluster.nominations) > 0
+	f.dryRuns = f.active.dryRun || !complete || f.cluster.nomineesHoldMore()
 	f.search.Open, f.search.Self, f.search.Blocked = f.opened, nil, nil
 	if f.cluster.mayBeNominee(f.preemptor) {
 		f.search.Self = f.itself // mostly it is not, which saves looking at all of them

@@ -27,7 +27,8 @@ import (
 // every node and evaluates the sample.
 //
 // In a cluster with a [Queue] or an elastic [PodGroup], victims follow the rules between tenants,
-// which the manual states in docs/tenants.md.
+// which the manual states in docs/tenants.md. Preempt then evaluates every node unless Orders begins
+// with the default ones.
 //
 // It corresponds to the Evaluator of kube-scheduler's preemption package
 // together with the DefaultPreemption plugin.
@@ -47,6 +48,10 @@ type Evaluator struct {
 	// victim's replacement can take the freed capacity: keep it pending, or use queues, whose
 	// nominations hold against other queues.
 	AnyPriority bool
+	// AnyClaim lets Eligible alone say whether the preemptor may reclaim, in place of the claim rule
+	// and the stay rule of docs/tenants.md; without an Eligible it is an error. A victim in another
+	// queue still has to be borrowed, and limits hold. Avoiding cycles is then the caller's job.
+	AnyClaim bool
 	// Accept may refuse the whole set of victims that a node would be cleared of,
 	// which rules the node out with the status that it returns. It is a veto: no
 	// other set is tried on the node. Nil accepts all. See [VictimsPerOwner].
@@ -102,7 +107,24 @@ func (e *Evaluator) validateEligible() error {
 	if e.AnyPriority && e.Eligible == nil {
 		return errNoEligible
 	}
+	if e.AnyClaim && e.Eligible == nil {
+		return errors.New("AnyClaim without Eligible would let any queue evict any borrower: set Eligible")
+	}
 	return nil
+}
+
+// sparingOwnGroups returns the evaluator with an Eligible that also spares the members' own groups:
+// ending these would gain them nothing.
+func (e *Evaluator) sparingOwnGroups(c *Cluster, members ...*Pod) *Evaluator {
+	own := c.ownGroups(members...)
+	if own == nil {
+		return e
+	}
+	sparing := *e
+	sparing.Eligible = func(p *Pod, v *Victim, n *Node) bool {
+		return !own(v) && (e.Eligible == nil || e.Eligible(p, v, n))
+	}
+	return &sparing
 }
 
 func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {

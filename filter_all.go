@@ -179,6 +179,20 @@ func finish(d DryRun) {
 	}
 }
 
+func (r *allRun) withoutQuirks() {
+	for i := range r.steps {
+		withoutQuirks(r.steps[i].DryRun)
+	}
+}
+
+// withoutQuirks has a dry run, from which no pod is removed yet, answer as it will once the victims
+// are gone, even where kube-scheduler's does not.
+func withoutQuirks(d DryRun) {
+	if r, ok := d.(interface{ withoutQuirks() }); ok {
+		r.withoutQuirks()
+	}
+}
+
 // anyOrder reports whether nobody can tell in which order pods come and go: all the
 // filters are this package's own.
 func anyOrder(p Prepared) bool {

@@ -13,7 +13,8 @@ import (
 //
 // Like kube-scheduler's plugin it does not count terminating pods, nor before 1.38 any pod for an
 // empty selector, and yet subtracts them when a dry run removes them. So a terminating pod can be
-// chosen as a victim although that changes nothing.
+// chosen as a victim although that changes nothing. [VictimsBest], [BestPlacement] and decisions
+// with tenants do not share that quirk.
 //
 // The emptiest domain is always exact. Upstream tracks only the lowest two, so its answer depends
 // on map order when a victim group spans domains.
@@ -53,6 +54,7 @@ type spread struct {
 	constraint *TopologySpreadConstraint
 	selector   *Selector // with MatchLabelKeys merged; nil matches no pod
 	self       int       // 1 if the preemptor matches
+	countsPods bool      // false for an empty selector before 1.38
 
 	// levels says how many counted domains have each number of pods, lowest first. It is empty if
 	// there are fewer than MinDomains.
@@ -98,12 +100,13 @@ func (f *preparedSpread) count(s *spread, view View, t topology) {
 
 	s.evictable = make([]int32, len(nodes))
 	if s.selector != nil {
-		countsPods, grouped := !s.selector.empty() || rulesOf(view).emptySpreadSelectorCounts, false
+		s.countsPods = !s.selector.empty() || rulesOf(view).emptySpreadSelectorCounts
+		grouped := false
 		t.selected([]string{f.preemptor.Namespace}, s.selector)(func(p *Pod, node int) {
 			if !counted[node] {
 				return
 			}
-			if countsPods && p.Termination == NotTerminating {
+			if s.countsBound(p) {
 				s.counts[s.ofNode[node]]++
 			}
 			if p.Priority < f.preemptor.Priority {
@@ -127,6 +130,9 @@ func (f *preparedSpread) count(s *spread, view View, t topology) {
 		s.levels = nil
 	}
 }
+
+// countsBound reports whether a bound pod that matches is counted.
+func (s *spread) countsBound(p *Pod) bool { return s.countsPods && p.Termination == NotTerminating }
 
 func (s *spread) addToLevel(pods int32) {
 	i, found := slices.BinarySearchFunc(s.levels, pods, func(l spreadLevel, pods int32) int { return cmp.Compare(l.pods, pods) })
@@ -214,7 +220,10 @@ type spreadRun struct {
 	node   *Node
 	states []spreadState // by constraint
 	cause  Cause         // of the last rejection
+	exact  bool          // a bound pod that was not counted is not subtracted
 }
+
+func (r *spreadRun) withoutQuirks() { r.exact = true }
 
 type spreadState struct {
 	domain  int32 // of the dry run's node
@@ -232,6 +241,9 @@ func (r *spreadRun) move(p *Pod, on *Node, delta int32) {
 	for i := range f.spreads {
 		s := &f.spreads[i]
 		if s.selector == nil || !s.selector.matches(p.Labels) || !s.admits(f.preemptor, on) {
+			continue
+		}
+		if r.exact && p.NodeName != "" && !s.countsBound(p) {
 			continue
 		}
 		if slices.ContainsFunc(f.spreads, func(o spread) bool { return o.of(on) == noDomain }) {

@@ -10,12 +10,15 @@ import (
 // Fitting yields the nodes that take the pod as it is, beside the pods nominated
 // to them: the one that it is nominated to first, if that is among them, then the
 // others in order. Preempt fits on the first. A scheduler can score them. It yields
-// none for a pod that would take a queue over its limit.
+// none for a pod that would take a queue over its limit. A lower nominee of the pod's own queue
+// does not count there, unless the stay rule of docs/tenants.md protects it; Preempt lists the
+// nominations that this takes.
 //
 // A node on which a filter fails comes with the error, unless the built-in filters
 // refuse it anyway. The last error may come with no node: the pod or the settings
-// of the evaluator are invalid, or the context is done. It ignores Eligible, AnyPriority, Accept,
-// Compare, Orders, Victims, Budgets, Contrast, Sampling, Extenders, Parallelism and Trace.
+// of the evaluator are invalid, or the context is done. It ignores Eligible, AnyPriority and
+// AnyClaim (but for the stay rule), Accept, Compare, Orders, Victims, Budgets, Contrast, Sampling,
+// Extenders, Parallelism and Trace.
 //
 // The cluster must not be updated meanwhile. With the built-in filters the cost is
 // O(nodes/64 + nodes that have the room); with Statuses, or without NodeResources
@@ -26,12 +29,13 @@ func (e *Evaluator) Fitting(ctx context.Context, c *Cluster, pod *Pod) iter.Seq2
 			yield(nil, err)
 			return
 		}
-		if e.overLimit(ctx, c, pod) {
+		tenants := e.sparingOwnGroups(c, pod).newArbiter(ctx, c, pod)
+		if tenants != nil && !tenants.overLimit().Fits() {
 			return
 		}
 		f := c.engine.borrow()
 		defer c.engine.giveBack(f)
-		f.query, f.ctx = query{Evaluator: e, cluster: c, preemptor: pod}, ctx
+		f.query, f.ctx = query{Evaluator: e, cluster: c, preemptor: pod, tenants: tenants}, ctx
 		if e.Statuses == nil && f.aim() {
 			table := c.engine.table
 			w := fitWalk{ctx, &f.query, func(i int) bool { return table.FitsOn(&f.search, &f.scratch, i) }, f.takes, yield}
@@ -43,6 +47,7 @@ func (e *Evaluator) Fitting(ctx context.Context, c *Cluster, pod *Pod) iter.Seq2
 			yield(nil, err)
 			return
 		}
+		q.tenants = tenants
 		judge := func(i int) (bool, error) {
 			status, err := q.judge(i)
 			return status.Fits(), err
@@ -99,8 +104,8 @@ func (w *fitWalk) try(i int) bool {
 //     first, or all there are if none is there and Filters look beyond the node.
 //   - Otherwise it is unhelpful to wait.
 //
-// It ignores Eligible, AnyPriority, Accept, Compare, Orders, Victims, Budgets, Contrast, Sampling,
-// Extenders, Parallelism and Trace.
+// It ignores Eligible, AnyPriority and AnyClaim (but for the stay rule), Accept, Compare, Orders,
+// Victims, Budgets, Contrast, Sampling, Extenders, Parallelism and Trace.
 //
 // Pods nominated to a node hold their place. Nodes on which a filter fails are
 // passed over, unless no other helps; then the errors are returned. The cost is
@@ -121,7 +126,8 @@ func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *P
 		return nil, err
 	}
 	leaving, all := c.terminating()
-	if len(all) == 0 || e.overLimit(ctx, c, pod) {
+	q.tenants = e.sparingOwnGroups(c, pod).newArbiter(ctx, c, pod)
+	if len(all) == 0 || !q.limited(Status{}).Fits() {
 		return &Result{Preemptor: pod}, nil
 	}
 	local := nodeLocal(q.prepared)

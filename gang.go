@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+
+	"example.com/preemption/internal/reclaim"
 )
 
 // A Gang is a group of pending pods that preempts as one: a training job is of
@@ -130,7 +132,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	}
 
 	// As the cluster is.
-	q, err := e.newGangQuery(ctx, c, g)
+	q, err := e.sparingOwnGroups(c, g.Members...).newGangQuery(ctx, c, g)
 	if err != nil {
 		return nil, err
 	}
@@ -149,10 +151,13 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 
 	// Whether anything may be evicted.
 	rules := c.groupRelease().rules()
+	leaving, err := q.leaving()
 	switch {
-	case (g.mayPreempt() || rules.gangsWaitFirst) && len(q.leaving()) > 0:
+	case err != nil:
+		return nil, err
+	case (g.mayPreempt() || rules.gangsWaitFirst) && len(leaving) > 0:
 		r := result(OutcomeWaiting, ReasonOngoing)
-		r.Waiting = byImportance(q.leaving())
+		r.Waiting = byImportance(leaving)
 		return r, nil
 	case !g.mayPreempt():
 		return q.fitsOr(result(OutcomeIneligible, ReasonNever))
@@ -364,13 +369,17 @@ func (q *gangQuery) newPlan() *gangPlan {
 
 // leaving returns the victims of an earlier round that are still on their way out, on
 // the nodes that members are nominated to: each pod once, as a unit of its own.
-func (q *gangQuery) leaving() []*Victim {
+func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 	c := q.cluster
-	var leaving []*Victim
 	seen := make(map[*Node]bool)
-	for _, m := range q.gang.Members {
+	for i, m := range q.gang.Members {
 		n := c.Node(c.nominationOf(m))
-		if n == nil || seen[n] {
+		if n == nil || seen[n] || c.byName[n.Name].leaving == 0 {
+			continue
+		}
+		if inVain, err := q.waitsInVain(i, n); err != nil {
+			return nil, err
+		} else if inVain {
 			continue
 		}
 		seen[n] = true
@@ -384,7 +393,28 @@ func (q *gangQuery) leaving() []*Victim {
 			}
 		}
 	}
-	return leaving
+	return leaving, nil
+}
+
+// waitsInVain reports whether no eviction makes its nominated node feasible for a member, as when the
+// node has been cordoned. kube-scheduler's gangs wait all the same.
+func (q *gangQuery) waitsInVain(member int, n *Node) (bool, error) {
+	c := q.cluster
+	if !c.beyondUpstream() {
+		return false, nil
+	}
+
+	// Its affinity may need the other members, on their nominated nodes.
+	nodes := make([]*Node, len(q.gang.Members))
+	for i, m := range q.gang.Members[:member+1] {
+		nodes[i] = c.Node(c.nominationOf(m))
+	}
+	test, err := q.startRun(member, nodes, nil)
+	if err != nil {
+		return false, err
+	}
+	status, err := test.fits()
+	return status.Code == Unresolvable, err
 }
 
 // mayEvict reports whether the gang may evict a unit.
@@ -446,8 +476,50 @@ func (q *gangQuery) gather(on func(node int) []*Victim) []*Victim {
 	return all
 }
 
-// holding returns the pods nominated to the node that hold their place against a
-// member. Other members do not: they are being placed anew.
-func (q *gangQuery) holding(m *Pod, n *Node) []*Pod {
-	return slices.DeleteFunc(holding(q.cluster, q.cluster.NominatedTo(n.Name), m), q.gang.member)
+// holding returns the pods nominated to the node that hold their place against a member. Other members
+// do not: they are being placed again. For kube-scheduler the member's own priority counts.
+func (q *gangQuery) holding(m *Pod, n *Node) (held []*Pod) {
+	priority := m.Priority
+	if q.cluster.beyondUpstream() {
+		priority = q.gang.Priority
+	}
+	for _, p := range q.cluster.nominated[n.Name] {
+		if q.holds(p, m, priority) && !q.gang.member(p) {
+			held = append(held, p)
+		}
+	}
+	return held
+}
+
+func (q *gangQuery) holds(nominee, m *Pod, priority int32) bool {
+	c := q.cluster
+	return !c.yields(nominee, m, priority) || len(c.queues.list) > 0 && q.tenancy().kept[nominee]
+}
+
+// holdingAgainstAny returns the nominees that hold their place on a node against some member, and
+// whether they all do against each.
+func (q *gangQuery) holdingAgainstAny(n *Node) (held []*Pod, alike bool) {
+	alike = true
+	for i, m := range q.gang.Members {
+		if len(q.cluster.nominated[n.Name]) == 0 {
+			break
+		}
+		if q.sorted.alike[i] != i {
+			continue
+		}
+		own := q.holding(m, n)
+		alike = alike && (i == 0 || slices.Equal(own, held))
+		held = append(held, slices.DeleteFunc(own, func(p *Pod) bool { return slices.Contains(held, p) })...)
+	}
+	return held, alike
+}
+
+// sameNominees reports whether the same nominees hold their place against every member.
+func (q *gangQuery) sameNominees() bool {
+	c, g := q.cluster, q.gang
+	if !c.beyondUpstream() {
+		return samePriority(g.Members)
+	}
+	byRequests := c.standingOf(g.Members[0].Queue, g.Priority) == reclaim.ByPriority // see [Cluster.yields]
+	return !byRequests || len(c.nominations) == 0 || slices.Max(q.sorted.alike) == 0
 }

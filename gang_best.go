@@ -39,7 +39,14 @@ func (b BestPlacement) placer() Placer { return b.Placer }
 
 func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 	search := func(*gangPlan) (*gangPlan, error) { return q.searchSets(evict, bestSetSteps) }
-	given := func(*gangPlan) (*gangPlan, error) { return GivenPlacement(b).plan(q, evict) }
+	given := func(*gangPlan) (*gangPlan, error) {
+		p, err := GivenPlacement(b).plan(q, evict)
+		if err != nil {
+			return nil, err
+		}
+		sortByImportance(p.victims, q.comparison())
+		return p, q.countViolations(p)
+	}
 	switch {
 	case !evict:
 		asIs := func(*gangPlan) (*gangPlan, error) {
@@ -91,7 +98,7 @@ func (b BestPlacement) asIs(q *gangQuery) (*gangPlan, error) {
 // node of the current domain.
 func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
 	p := newPlacing(q.sorted, view, nil)
-	p.nodes = q.domain.nodes
+	p.nodes, p.holding = q.domain.nodes, q.holding
 	for i, n := range placed {
 		if n != nil {
 			p.settle(i, n)
@@ -125,7 +132,7 @@ func (q *gangQuery) exactly(*gangPlan) (*gangPlan, error) {
 // cluster, and for one member.
 func (q *gangQuery) exactlyAmongTenants(*gangPlan) (*gangPlan, error) {
 	switch {
-	case q.tenancy().small:
+	case q.cluster.small():
 		return q.inBestDomain(q.domains, q.exhaustive)
 	case len(q.gang.Members) == 1:
 		return q.byMembers(true)(nil)
@@ -153,7 +160,7 @@ func (q *gangQuery) bestOf(attempts ...gangAttempt) (*gangPlan, error) {
 		case p.exact || p.free() && !q.vetoed:
 			p.exact = true
 			return p, nil
-		case best == nil || p.better(best) || best.unexplained():
+		case best == nil || q.better(p, best) || best.unexplained():
 			best = p
 		}
 		if best != nil {

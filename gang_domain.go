@@ -89,7 +89,7 @@ func (q *gangQuery) inBestDomain(domains []domain, plan func() (*gangPlan, error
 			return p, nil
 		}
 		exact = exact && p.exact
-		if q.rival == nil || p.better(q.rival) {
+		if q.rival == nil || q.better(p, q.rival) {
 			q.rival = p
 		}
 	}

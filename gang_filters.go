@@ -251,6 +251,8 @@ type runBeside struct {
 	shown *placedView
 }
 
+func (r runBeside) withoutQuirks() { withoutQuirks(r.DryRun) }
+
 func (r runBeside) Add(p *Pod, on *Node) error {
 	if slices.Contains(r.shown.members[on], p) {
 		return nil

@@ -49,7 +49,7 @@ func (g GivenPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
 func (g GivenPlacement) inDomain(q *gangQuery, evict bool) (*gangPlan, error) {
 	// The placer sees the cluster that the members would find.
 	var view View = q.cluster
-	if evict || q.gang.Within != "" {
+	if evict || q.gang.Within != "" || q.cluster.beyondUpstream() && len(q.cluster.nominations) > 0 {
 		view = &gangView{q.cluster, q, q.domain.nodes, evict}
 	}
 	nodes, err := q.place(g.Placer, view)

@@ -103,7 +103,7 @@ func (q *gangQuery) findSizes() [][]float64 {
 // oneByOne carries a memberPlan out in the current domain.
 func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	t, p := q.tenancy(), q.newPlan()
-	defer t.clear()
+	defer t.plan.Clear()
 	p.given = way.at != nil
 	exact := way.best && len(way.order) == 1 && way.at == nil && q.cluster.hasTenants()
 	failed := none // the member before, if it found no node
@@ -111,7 +111,7 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 		nodes := q.domain.indices
 		switch {
 		case way.at != nil && way.at[i] == nil:
-			p.refused(i, noNode, Status{Code: Unschedulable, Reasons: []string{noNode}})
+			p.refused(i, noNode, unschedulable(noNode))
 			continue
 		case way.at != nil:
 			nodes = []int{q.cluster.indexOf(way.at[i])}
@@ -120,15 +120,15 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 			continue
 		}
 		t.request(+1, q.gang.Members[i])
-		t.surveyLeaves(t.small)
+		t.survey()
 		step := memberStep{query: q, way: way, member: i, placed: p.nodes}
 		if err := step.cheapest(nodes); err != nil {
 			return nil, err
 		}
-		exact = exact && !step.cut && !t.narrowed
+		exact = exact && !step.cut && !t.narrowed()
 		if step.node != nil {
 			p.nodes[i], failed = step.node, none
-			t.reset(step.evictions)
+			t.plan.Reset(step.evictions)
 			continue
 		}
 		status, err := step.whyNot(nodes)
@@ -148,8 +148,8 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	}
 
 	// Each member was cheapest for itself. Together they may spare victims of earlier ones.
-	evictions := slices.Clone(t.plan.evictions)
-	t.clear()
+	evictions := slices.Clone(t.plan.Evictions)
+	t.plan.Clear()
 	return q.confirm(p, evictions)
 }
 
@@ -187,13 +187,13 @@ func (m *memberStep) cheapest(nodes []int) (err error) {
 		cost score.Plan
 	}
 	var later []bounded
-	bounds, base := t.newBounds(pod, q.sorted.resources, q.gang.Members, m.placed), t.priceOf(t.plan.evictions)
+	bounds, base := t.newBounds(pod, q.sorted.resources, q.gang.Members, m.placed), t.plan.Price(t)
 	for _, node := range nodes {
 		if !bounds.unmetCost.Reachable() || !m.mayWin(base) {
 			break
 		}
 		bounds.read(node)
-		bound := bounds.of(node, 1)
+		bound := bounds.of(node)
 		if !bound.Reachable() || !m.mayWin(base.Plus(bound)) {
 			continue
 		}
@@ -231,20 +231,20 @@ func (m *memberStep) try(node int) error {
 		return err
 	}
 	m.searched++
-	if !s.found || !m.mayWin(s.bestCost) {
+	if !s.Found || !m.mayWin(s.Cost) {
 		return nil
 	}
 	q, n := m.query, m.query.cluster.nodes[node]
-	asked := m.way.steered && len(s.best) > 0
-	if !asked || q.Accept(q.gang.Members[m.member], n, q.tenancy().victimsOf(s.best)).Fits() {
-		m.node, m.evictions, m.cost = n, s.best, s.bestCost
+	asked := m.way.steered && len(s.Best) > 0
+	if !asked || q.Accept(q.gang.Members[m.member], n, q.tenancy().victimsOf(s.Best)).Fits() {
+		m.node, m.evictions, m.cost = n, s.Best, s.Cost
 	}
 	return nil
 }
 
 // search looks for victims on a node. It returns nil if a filter rejects the node whatever is
 // evicted.
-func (m *memberStep) search(node int) (*tenantSearch, error) {
+func (m *memberStep) search(node int) (*nodeSearch, error) {
 	q, n := m.query, m.query.cluster.nodes[node]
 	if q.ctx.Err() != nil {
 		return nil, context.Cause(q.ctx)
@@ -265,15 +265,13 @@ func (m *memberStep) search(node int) (*tenantSearch, error) {
 			return nil, err
 		}
 	}
-	var compare func(a, b score.Plan) int
-	steps := firstPlanSteps
+	goal := searchGoal{steps: firstPlanSteps}
 	if m.way.best { // a gang's plan is not exact anyway, so its members share the steps
-		steps = max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)
-		compare = score.Plan.Compare
+		goal = searchGoal{compare: score.Plan.Compare, steps: max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)}
 	}
-	s := q.tenancy().searchNode(test, node, m.prepared, compare, steps)
-	m.cut = m.cut || s.cut
-	return s, s.err
+	s := q.tenancy().searchNode(test, node, m.prepared, goal)
+	m.cut = m.cut || s.Cut
+	return s, s.Err
 }
 
 // nodesToExplain is on how many nodes whyNot looks for reasons.
@@ -283,7 +281,7 @@ const nodesToExplain = 8
 func (m *memberStep) whyNot(nodes []int) (Status, error) {
 	text := "no node takes it beside the others"
 	if !m.query.cluster.hasTenants() {
-		return Status{Code: Unschedulable, Reasons: []string{text + ", whoever is evicted"}}, nil
+		return unschedulable(text + ", whoever is evicted"), nil
 	}
 	var reasons []string
 	for left := nodesToExplain; len(nodes) > 0 && left > 0; nodes = nodes[1:] {
@@ -291,18 +289,19 @@ func (m *memberStep) whyNot(nodes []int) (Status, error) {
 		if err != nil {
 			return Status{}, err
 		}
-		if s == nil || s.found {
+		if s == nil || s.Found {
 			continue
 		}
-		reasons = append(reasons, s.refusal(nodes[0]).Reasons...)
-		left--
-		if s.err != nil {
-			return Status{}, s.err
+		status, err := s.refusal()
+		if err != nil {
+			return Status{}, err
 		}
+		reasons = append(reasons, status.Reasons...)
+		left--
 	}
 	if len(reasons) > 0 {
 		slices.Sort(reasons)
 		text += ": " + strings.Join(slices.Compact(reasons), "; ")
 	}
-	return Status{Code: Unschedulable, Reasons: []string{text}}, nil
+	return unschedulable(text), nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 	"example.com/preemption/internal/victimset"
 )
@@ -28,8 +29,7 @@ type gangProblem struct {
 
 	// By unit. That of a plain pod is made when the search first asks: most are never looked at.
 	evictions []*eviction
-	pods      []int32 // none once the eviction is known
-	pdbs      map[*budgetEntry]int32
+	pods      []int32      // none once the eviction is known
 	violating map[*Pod]int // nil unless violations are counted as upstream does
 }
 
@@ -56,7 +56,7 @@ func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
 	if !q.sorted.resources || len(q.gang.Members)-len(workers) > mostOthers {
 		return nil, nil
 	}
-	g := &gangProblem{query: q, worker: workers[0], complete: true, pdbs: make(map[*budgetEntry]int32)}
+	g := &gangProblem{query: q, worker: workers[0], complete: true}
 	worker := q.gang.Members[g.worker]
 	for _, m := range q.gang.Members {
 		demands, _, _ := q.cluster.engine.demandsOf(m, nil, nil)
@@ -129,9 +129,11 @@ func (g *gangProblem) addNodes() error {
 	return nil
 }
 
+// freeOn returns what is free on a node beside the nominees that hold against any member.
 func (g *gangProblem) freeOn(s *nodeSlot) []int64 {
 	q, e := g.query, g.query.cluster.engine
-	held := q.holding(q.gang.Members[g.worker], s.node)
+	held, alike := q.holdingAgainstAny(s.node)
+	g.complete = g.complete && alike
 	free := make([]int64, 0, len(g.dims)+1)
 	for _, dim := range g.dims {
 		amount := e.table.Free(s.index, dim)
@@ -160,9 +162,10 @@ func (g *gangProblem) addUnits() (err error) {
 		}
 		g.numbers.PDBs = []int64{0} // each violating pod is charged to this one
 	}
-	defer t.clear()
+	defer t.plan.Clear()
 	t.request(+1, q.gang.Members...)
-	t.surveyLeaves(true)
+	t.survey()
+	g.complete = g.complete && !t.narrowed()
 	g.reserve()
 	seen := make(map[*groupUnit]bool)
 	for node := range c.nodes {
@@ -181,6 +184,9 @@ func (g *gangProblem) addUnits() (err error) {
 			}
 		}
 	}
+	if g.violating == nil {
+		g.numbers.PDBs = t.plan.Allowed()
+	}
 	return context.Cause(q.ctx)
 }
 
@@ -191,7 +197,7 @@ func (g *gangProblem) reserve() {
 	pods := 0
 	for node := range c.nodes {
 		for ref, priority := range c.engine.table.Ranks(node, 0) {
-			if ref >= 0 && t.inQuestion(ref, priority) {
+			if ref >= 0 && t.accessTo(ref, priority, false) != reclaim.Barred {
 				pods++
 			}
 		}
@@ -204,18 +210,14 @@ func (g *gangProblem) reserve() {
 // addPod adds a plain pod, the i-th of a node's row, from the engine's table.
 func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
 	c, t, p := g.query.cluster, g.query.tenancy(), &g.numbers
-	if !t.inQuestion(x.Ref, x.Priority) {
+	leaving := c.slots[node].leaving > 0 && c.isLeaving(x.Ref)
+	access := t.accessTo(x.Ref, x.Priority, leaving)
+	if access == reclaim.Barred {
 		return
 	}
-	queue, leaving := c.queueOf(x.Ref)
-	outside := len(c.queues.list) > 0 && (x.Priority >= criticalPriority || t.plan.after.ByPriority(queue))
-	u := victimset.Unit{Cost: score.PlanOfPod(x.Priority, x.Start), Term: g.termOf(queue, leaving || outside)}
-	u.Cost.Cost = score.TotalOf(c.engine.table.Cost(x.Ref))
-	if outside || queue == t.plan.home {
-		u.Cost.Own = 1
-	}
-	if x.Cover != noCover {
-		u.Charges = g.addCharges([]int32{x.Ref})
+	u := victimset.Unit{Cost: score.Waiting}
+	if !leaving {
+		u = g.unitOfPod(x, access)
 	}
 	if g.ofNode[node] != none {
 		p.Shares = append(p.Shares, victimset.Share{Unit: int32(len(p.Units)), Node: g.ofNode[node]})
@@ -231,20 +233,36 @@ func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
 	p.Units, g.evictions, g.pods = append(p.Units, u), append(g.evictions, nil), append(g.pods, x.Ref)
 }
 
+// unitOfPod returns a running plain pod as a unit, mostly without reading the pod.
+func (g *gangProblem) unitOfPod(x columnar.Resident, access reclaim.Access) victimset.Unit {
+	c, t := g.query.cluster, g.query.tenancy()
+	u := victimset.Unit{Cost: score.PlanOfPod(x.Priority, x.Start)}
+	u.Cost.Cost = score.TotalOf(c.engine.table.Cost(x.Ref))
+	queue, governed := c.queueOf(x.Ref)
+	own := access == reclaim.Own || x.Priority >= criticalPriority
+	if !own {
+		u.Term = t.plan.Term(queue, governed, x.Priority < t.priority)
+	}
+	if own || t.plan.HasLastResorts(queue) && t.lastResort(c.pods.at(x.Ref).pod) {
+		u.Cost.Own = 1
+	}
+	if x.Cover != noCover {
+		u.Charges = g.addCharges(c.pods.at(x.Ref).pod, t.appendPDBs(nil, x.Cover))
+	}
+	return u
+}
+
 // addGroup adds the ways in which one group may lose pods.
 func (g *gangProblem) addGroup(evictions []*eviction) {
-	p := &g.numbers
+	t, p := g.query.tenancy(), &g.numbers
 	group, surplus := int32(len(p.Surplus)), 0
 	for _, e := range evictions {
-		u := victimset.Unit{Cost: e.cost, Charges: g.addCharges(e.pods), Term: g.termOf(e.queue, e.leaving || e.outside)}
-		if e.group != nil {
-			surplus = e.group.surplus
-			u.Group, u.Spends = group, 1
+		u, v := t.plan.Unit(e), t.victim(e)
+		u.Charges = g.addCharges(v.Pods[0], e.PDBs)
+		if e.Group != nil {
+			u.Group, surplus = group, e.Group.Surplus
 		}
-		if e.ends() {
-			u.Spends = int32(surplus)
-		}
-		g.addShares(e.victim)
+		g.addShares(v)
 		p.Units, g.evictions, g.pods = append(p.Units, u), append(g.evictions, e), append(g.pods, none)
 	}
 	p.Surplus = append(p.Surplus, int64(surplus))
@@ -272,44 +290,12 @@ func (g *gangProblem) addShares(v *Victim) {
 	}
 }
 
-// termOf returns what the rules demand of a plan with a victim in that queue.
-func (g *gangProblem) termOf(queue int, exempt bool) uint64 {
-	t := g.query.tenancy()
-	switch {
-	case exempt || len(g.query.cluster.queues.list) == 0:
-		return 0
-	case queue == t.plan.home:
-		return termStay
-	}
-	height := 0
-	for q := t.plan.home; q != t.leaves[queue].branch; q = t.plan.after.Parent(q) {
-		height++
-	}
-	return termOfClaim(height)
-}
-
-// addCharges adds the charges for the pods of a unit, and returns their range.
-func (g *gangProblem) addCharges(pods []int32) [2]int32 {
-	from := len(g.numbers.Charges)
-	g.numbers.Charges = append(g.numbers.Charges, g.pdbsOver(pods)...)
-	return [2]int32{int32(from), int32(len(g.numbers.Charges))}
-}
-
-func (g *gangProblem) pdbsOver(pods []int32) (charges []int32) {
-	c := g.query.cluster
+// addCharges adds the charges of the unit with that first pod, and returns their range.
+func (g *gangProblem) addCharges(first *Pod, pdbs []int32) [2]int32 {
 	if g.violating != nil {
-		return make([]int32, g.violating[c.pods.at(pods[0]).pod])
+		pdbs = make([]int32, g.violating[first])
 	}
-	for _, id := range pods {
-		for _, b := range c.covers.budgets(c.pods.at(id).cover) {
-			if _, known := g.pdbs[b]; !known {
-				g.pdbs[b] = int32(len(g.numbers.PDBs))
-				g.numbers.PDBs = append(g.numbers.PDBs, int64(max(b.budget.Allowed, 0)))
-			}
-			charges = append(charges, g.pdbs[b])
-		}
-	}
-	return charges
+	return g.numbers.AddCharges(pdbs)
 }
 
 // eviction returns a unit as an eviction, nil if Eligible spares it.
@@ -330,7 +316,7 @@ type proposal struct {
 // solve searches a plan for some members; with anyPlan, not a cheap one.
 func (g *gangProblem) solve(members []int, steps int, anyPlan bool) (best proposal, ok bool) {
 	q, t := g.query, g.query.tenancy()
-	defer t.clear()
+	defer t.plan.Clear()
 	r := victimset.Request{Steps: steps, Any: anyPlan, Stop: func() bool { return q.ctx.Err() != nil }}
 	var workers, others []int
 	for _, i := range members {
@@ -348,11 +334,7 @@ func (g *gangProblem) solve(members []int, steps int, anyPlan bool) (best propos
 		r.Others = append(r.Others, victimset.Member{Request: g.request(q.gang.Members[i]), Allowed: g.allows(i)})
 	}
 	if len(q.cluster.queues.list) > 0 || q.Eligible != nil {
-		quota := &gangQuota{problem: g, tenancy: t, perSlot: t.quotaOf(q.gang.Members[g.worker])}
-		for resource, amount := range quota.perSlot {
-			quota.perSlot[resource] = cmp.Or(amount, t.plan.requested[resource])
-		}
-		r.Quota = quota
+		r.Quota = reclaim.Quota{Plan: t.plan, Eviction: g.eviction, Worker: q.cluster.quotaOf(q.gang.Members[g.worker])}
 	}
 	for _, r.Zones = range g.shape.zonesFor(r.Workers) {
 		plan, found := g.search.Solve(r)

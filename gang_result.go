@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
 )
 
@@ -35,7 +34,8 @@ type GangResult struct {
 	// Disruptions count the victims by kind: how many owners are disturbed.
 	Disruptions Disruptions
 	// ClearNominations are the pods of lower priority that lose their nomination to
-	// a node that members go to. Up to 1.37 none do.
+	// a node that members go to. Up to 1.37 none do, unless the cluster has custom groups or
+	// tenants. With queues it is as [Result.ClearNominations].
 	ClearNominations []*Pod
 	// Nomination says what becomes of the members' nominations: kept, cleared, or
 	// set to their assignments. Members without one keep theirs then.
@@ -179,8 +179,6 @@ type gangPlan struct {
 	reasons    []string
 	victims    []*Victim
 	violations int
-	cost       *score.Plan // in a cluster with tenants, of a plan that starts
-	borrowings []Borrowing
 	exact      bool
 	thorough   bool   // the search over sets knew all that matters: placing one by one would do no better
 	given      bool   // what a given placement costs
@@ -225,7 +223,6 @@ func (p *gangPlan) refuse(r *GangResult) {
 
 // fill writes the plan into a result.
 func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
-	c := q.cluster
 	// Whatever the outcome: where the members go, and why some go nowhere.
 	for i, n := range p.nodes {
 		r.Assignments[i].Node = n
@@ -234,12 +231,13 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 		}
 	}
 	r.Exact, r.given, r.Victims, r.Violations = p.exact, p.given, p.victims, p.violations
+	r.ClearNominations, r.Borrowings = q.consequences(p)
 	if r.Outcome != OutcomePreempt {
-		return // the members are for the scheduler to bind; no nomination changes
+		return // the members are for the scheduler to bind
 	}
 
 	// What is to delete, and how many owners that disturbs.
-	r.Nomination, r.Borrowings = SetNomination, p.borrowings
+	r.Nomination = SetNomination
 	for _, v := range p.victims {
 		switch v.Kind {
 		case KindPod:
@@ -257,44 +255,64 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 			}
 		}
 	}
-	if !c.groupRelease().rules().gangsClearNominations {
-		return
-	}
-	for _, n := range r.nodesUsed() {
-		for _, x := range c.NominatedTo(n.Name) {
-			if c.yields(x, q.gang.Members[0], q.gang.Priority) && !q.gang.member(x) {
-				r.ClearNominations = append(r.ClearNominations, x)
+}
+
+// consequences returns the nominations that a plan clears, and who had borrowed what it reclaims.
+func (q *gangQuery) consequences(p *gangPlan) (cleared []*Pod, borrowings []Borrowing) {
+	c := q.cluster
+	if len(p.victims) > 0 && (c.beyondUpstream() || c.groupRelease().rules().gangsClearNominations) {
+		for i, n := range p.nodes {
+			if n != nil && len(c.nominated[n.Name]) > 0 && !slices.Contains(p.nodes[:i], n) {
+				cleared = append(cleared, q.yieldingOn(n, p.nodes)...)
 			}
 		}
 	}
+	if len(c.queues.list) == 0 {
+		return cleared, nil
+	}
+	t := q.tenancy()
+	defer t.plan.Clear()
+	t.request(+1, p.members()...)
+	return t.displaced(cleared, p.victims), t.borrowings(p.victims)
 }
 
-// A plan is compared by what it places, then by what it costs, with the same score as
-// nodes are.
+// yieldingOn returns the nominees that give way, at the gang's priority, to all members on a node.
+func (q *gangQuery) yieldingOn(n *Node, nodes []*Node) []*Pod {
+	return slices.DeleteFunc(slices.Clone(q.cluster.nominated[n.Name]), func(nominee *Pod) bool {
+		for i, m := range q.gang.Members {
+			if nodes[i] == n && q.holds(nominee, m, q.gang.Priority) {
+				return true
+			}
+		}
+		return q.gang.member(nominee)
+	})
+}
 
-// score is what the plan costs. Unlike the choice between nodes it goes by the
-// highest priority of any pod, since the victims of many nodes have no first one.
-func (p *gangPlan) score() score.Score {
-	s := scoreOf(p.victims)
-	s.Violations, s.Top = int64(p.violations), s.Highest
-	return s
+// members returns those that are placed.
+func (p *gangPlan) members() (placed []*Pod) {
+	for i, n := range p.nodes {
+		if n != nil {
+			placed = append(placed, p.gang.Members[i])
+		}
+	}
+	return placed
+}
+
+// costOf returns what a plan's victims cost.
+func (q *gangQuery) costOf(p *gangPlan) score.Plan {
+	cost := q.tenancy().costOf(p.victims...)
+	cost.Violations = int64(p.violations)
+	return cost
 }
 
 // better reports whether the gang starts by p and not by o, or p places more members, or as many
 // at less cost.
-func (p *gangPlan) better(o *gangPlan) bool {
+func (q *gangQuery) better(p, o *gangPlan) bool {
 	if a, b := p.starts(), o.starts(); a != b {
 		return a
 	}
 	if a, b := p.placed(), o.placed(); a != b {
 		return a > b
 	}
-	if p.cost != nil && o.cost != nil {
-		return p.cost.Compare(*o.cost) < 0
-	}
-	a, b := p.score(), o.score()
-	return best.Compare(planOrder, &a, &b) < 0
+	return q.costOf(p).Compare(q.costOf(o)) < 0
 }
-
-// planOrder is the order of criteria of [BestPlacement].
-var planOrder = []best.Criterion{best.Violations, best.Top, best.Cost, best.Sum, best.Pods, best.Start}

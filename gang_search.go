@@ -25,6 +25,7 @@ type gangSearch struct {
 	nodes    []gangNode        // those that members can be placed on
 	shut     bool              // others are left out to spare a budget
 	unsorted bool              // a row is not in the order of its pods' own priorities
+	mixed    bool              // a share has both victims and pods to wait for: an equal one may wait for fewer
 	avail    []int64           // by demand; capacity's
 	buffer   evictable
 	solver   cover.Solver
@@ -40,6 +41,8 @@ type gangNode struct {
 	most int64
 	// first is the index of the first resident of a priority below the gang's.
 	first int
+	// leaving says that some resident is terminating, which the table does not know.
+	leaving bool
 }
 
 // newGangSearch returns the search for members of one kind in the query's domain, nil if it does
@@ -67,7 +70,7 @@ func newGangSearch(q *gangQuery, members []int) *gangSearch {
 	amounts := make([]int64, len(q.domain.indices)*len(demands))
 	for _, i := range q.domain.indices {
 		node := c.nodes[i]
-		n := gangNode{index: i, most: s.perNode(node, beyond)}
+		n := gangNode{index: i, most: s.perNode(node, beyond), leaving: c.slots[i].leaving > 0}
 		rejected, err := f.rejects(members[0], node)
 		if err != nil || q.ctx.Err() != nil {
 			return nil // another attempt reports it
@@ -121,7 +124,7 @@ func (s *gangSearch) blocked(n *Node) bool {
 		if v.Priority >= s.ceiling || !s.mayEvict(v) { // the search reads no pod of that priority, of whatever queue
 			return true
 		}
-		if s.cluster.overdrawn(v) {
+		if s.cluster.overdrawn(runningPart(v)) {
 			s.shut = true
 			return true
 		}
@@ -129,18 +132,41 @@ func (s *gangSearch) blocked(n *Node) bool {
 	return false
 }
 
-// top is the highest own priority of a resident's pods.
-func (s *gangSearch) top(x *columnar.Resident) int64 {
+// waitingTop is the top of a resident whose pods are all terminating: below every priority, and above
+// math.MinInt64, which stands for no victim at all.
+const waitingTop = math.MinInt64 + 1
+
+// partlyGone returns a resident as a victim if the table may overstate what it costs, and nil if not.
+func (s *gangSearch) partlyGone(n *gangNode, x *columnar.Resident) *Victim {
+	if !n.leaving || x.Ref >= 0 && !s.cluster.isLeaving(x.Ref) {
+		return nil
+	}
+	return s.victim(n, x)
+}
+
+// top is the highest own priority of a resident's running pods.
+func (s *gangSearch) top(n *gangNode, x *columnar.Resident) int64 {
+	if v := s.partlyGone(n, x); v != nil {
+		return max(s.tenancy().costOf(v).Top, waitingTop)
+	}
 	if x.Ref < 0 {
 		return s.table.Unit(^x.Ref).Cost.Highest
 	}
 	return int64(x.Priority)
 }
 
+// spent reports whether evicting a resident surely violates a PDB.
+func (s *gangSearch) spent(n *gangNode, x *columnar.Resident) bool {
+	if v := s.partlyGone(n, x); v != nil {
+		return s.cluster.overdrawn(runningPart(v))
+	}
+	return s.table.Spent(x)
+}
+
 // firstUpTo returns from which resident of a node on some may have no priority above top, or a
 // port that the members want.
 func (s *gangSearch) firstUpTo(n *gangNode, top int64) int {
-	if s.unsorted || len(s.ports) > 0 {
+	if s.unsorted || n.leaving || len(s.ports) > 0 {
 		return n.first
 	}
 	priorities := s.table.Priorities(n.index)
@@ -153,7 +179,7 @@ func (s *gangSearch) firstUpTo(n *gangNode, top int64) int {
 
 // goes reports whether a resident may be evicted without violating a budget.
 func (s *gangSearch) goes(n *gangNode, x *columnar.Resident) bool {
-	return !s.table.Spent(x) && (s.Eligible == nil || s.mayEvict(s.victim(n, x)))
+	return !s.spent(n, x) && (s.Eligible == nil || s.mayEvict(s.victim(n, x)))
 }
 
 // victim returns a resident as a victim.
@@ -175,7 +201,7 @@ func (s *gangSearch) capacity(n *gangNode, top int64) int {
 	copy(s.avail, n.free)
 	if top > math.MinInt64 || len(s.ports) > 0 {
 		for i, x := range s.table.Residents(n.index, s.firstUpTo(n, top)) {
-			if s.top(&x) <= top && s.goes(n, &x) {
+			if s.top(n, &x) <= top && s.goes(n, &x) {
 				for j, d := range s.demands {
 					s.avail[j] += s.table.Request(n.index, i, d.Dim)
 				}
@@ -241,9 +267,9 @@ func (s *gangSearch) beaten() bool {
 	if r == nil || r.placed() < len(r.nodes) || r.violations > 0 || len(r.victims) == 0 {
 		return false
 	}
-	cost := r.score()
-	return s.capacityUpTo(cost.Highest) < len(s.members) ||
-		s.capacityUpTo(cost.Highest-1) < len(s.members) && s.leastSum(cost.Highest) > cost.Sum
+	cost := s.costOf(r)
+	top := max(cost.Top, waitingTop)
+	return s.capacityUpTo(top) < len(s.members) || s.capacityUpTo(top-1) < len(s.members) && s.leastSum(top) > cost.Sum
 }
 
 // best finds the plan that places the most members at the least cost.
@@ -265,6 +291,7 @@ func (s *gangSearch) best() *gangPlan {
 		return cmp.Compare(s.capacityUpTo(top), size)
 	})
 	s.distribute(p, size, tops[i])
+	p.exact = p.exact && (!s.mixed || s.costOf(p).Waits == 0)
 	return p
 }
 
@@ -279,6 +306,11 @@ func (s *gangSearch) tops() []int64 {
 		for _, priority := range s.table.Priorities(n.index)[n.first:] {
 			if top := int64(priority); top != last {
 				seen[top], last = true, top
+			}
+		}
+		if n.leaving {
+			for _, x := range s.table.Residents(n.index, n.first) {
+				seen[s.top(n, &x)] = true
 			}
 		}
 	}
@@ -296,7 +328,7 @@ func (s *gangSearch) anySpent() bool {
 	}
 	for i := range s.nodes {
 		for _, x := range s.table.Residents(s.nodes[i].index, s.nodes[i].first) {
-			if s.table.Spent(&x) {
+			if s.spent(&s.nodes[i], &x) {
 				return true
 			}
 		}

@@ -5,8 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"example.com/preemption/internal/score"
-	"example.com/preemption/internal/victimset"
+	"example.com/preemption/internal/reclaim"
 )
 
 // The search over sets of victims, internal/victimset, proposes a plan from the numbers of
@@ -58,7 +57,7 @@ func (q *gangQuery) searchSets(evict bool, steps int) (*gangPlan, error) {
 		reason = "the search was cut short"
 	}
 	for _, i := range order[count:] {
-		p.refused(i, reason, Status{Code: Unschedulable, Reasons: []string{reason}})
+		p.refused(i, reason, unschedulable(reason))
 	}
 
 	// The built-in filters take little time, so a plan that was found in time is kept.
@@ -83,43 +82,48 @@ func (q *gangQuery) setContext(ctx context.Context) { q.ctx, q.tenancy().ctx = c
 // the filters, the rules between tenants or Accept reject that.
 func (q *gangQuery) confirm(p *gangPlan, evictions []*eviction) (*gangPlan, error) {
 	t := q.tenancy()
-	defer t.clear()
+	defer t.plan.Clear()
 	for i, n := range p.nodes {
 		if n != nil {
 			t.request(+1, q.gang.Members[i])
 		}
 	}
-	t.reset(evictions)
-	if b := t.plan.breach(); b.found() {
-		return q.refusal(Status{Code: Unschedulable, Reasons: []string{t.plan.describe(b)}}), nil
+	t.plan.Reset(evictions)
+	if b := t.plan.Breach(); b.Found() {
+		return q.refusal(t.breachStatus(b)), nil
 	}
 	runs, status, _, err := q.startRuns(p.nodes, t.victimsOf(evictions))
 	if err != nil || !status.Fits() {
 		return q.refusal(status), err
 	}
-	s := t.newSearch(q.trialOf(p.nodes, runs, t.victimsOf(evictions)), nil, firstPlanSteps)
-	s.minimize()
-	if s.err != nil {
-		return nil, s.err
+	s := reclaim.Search{Plan: t.plan, Cluster: t, Room: tenantRoom{t, q.trialOf(p.nodes, runs, t.victimsOf(evictions))}}
+	s.Minimize()
+	if s.Err != nil {
+		return nil, s.Err
 	}
 	return q.finish(p)
 }
 
 // finish gives a placement the evictions of the tenancy, and asks Accept.
 func (q *gangQuery) finish(p *gangPlan) (*gangPlan, error) {
-	t := q.tenancy()
-	cost := t.priceOf(t.plan.evictions)
-	p.victims, p.violations = t.victimsOf(t.plan.evictions), int(cost.Violations)
-	if q.cluster.hasTenants() {
-		p.cost, p.borrowings = &cost, t.borrowings(p.victims)
-		return q.accepted(p), nil
+	p.victims = q.tenancy().victimsOf(q.tenancy().plan.Evictions)
+	if err := q.countViolations(p); err != nil {
+		return nil, err
 	}
-	if len(p.victims) == 0 || q.Budgets == BudgetsRespected {
-		return p.sortedFor(q, nil), nil
+	return q.accepted(p), nil
+}
+
+// countViolations counts those of a plan's running pods, as the policy says. Without tenants it lists
+// the victims as the release does.
+func (q *gangQuery) countViolations(p *gangPlan) error {
+	c := q.cluster
+	p.violations = c.violationsBy(p.victims)
+	if c.hasTenants() || len(p.victims) == 0 || q.Budgets == BudgetsRespected {
+		return nil
 	}
 	violating, err := q.violating()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if q.Budgets == BudgetsAsUpstream {
 		p.violations = 0
@@ -127,26 +131,30 @@ func (q *gangQuery) finish(p *gangPlan) (*gangPlan, error) {
 			p.violations += violating[v.Pods[0]]
 		}
 	}
-	return p.sortedFor(q, violating), nil
-}
-
-// sortedFor lists the victims as the release does, given which violate a PDB, and asks Accept.
-func (p *gangPlan) sortedFor(q *gangQuery, violating map[*Pod]int) *gangPlan {
-	if q.cluster.groupRelease().rules().gangVictimsAsTried {
-		slices.SortStableFunc(p.victims, func(a, b *Victim) int { return compareBools(violating[b.Pods[0]] > 0, violating[a.Pods[0]] > 0) })
+	if c.groupRelease().rules().gangVictimsAsTried {
+		slices.SortStableFunc(p.victims, func(a, b *Victim) int {
+			return compareBools(violating[b.Pods[0]] > 0, violating[a.Pods[0]] > 0)
+		})
 	}
-	return q.accepted(p)
+	return nil
 }
 
-// findViolating counts, by the first pod of a victim, its pods that violate a PDB as kube-scheduler
-// sees it: with all potential victims of the cluster charged, wherever the members go.
+// findViolating counts, by the first pod of a victim, its running pods that violate a PDB as
+// kube-scheduler sees it: with all potential victims of the cluster charged, wherever the members go.
 func (q *gangQuery) findViolating() (map[*Pod]int, error) {
 	victims := q.gather(q.cluster.coveredAt)
 	sortByImportance(victims, q.comparison())
 	if q.interrupted {
 		return nil, context.Cause(q.ctx)
 	}
-	return q.cluster.violatingPods(victims), nil
+	running := q.cluster.violatingPods(withoutTerminating(victims))
+	violating := make(map[*Pod]int, len(running))
+	for _, v := range victims {
+		if part := runningPart(v); len(part.Pods) > 0 && running[part.Pods[0]] > 0 {
+			violating[v.Pods[0]] = running[part.Pods[0]]
+		}
+	}
+	return violating, nil
 }
 
 func (c *Cluster) violatingPods(victims []*Victim) map[*Pod]int {
@@ -156,47 +164,4 @@ func (c *Cluster) violatingPods(victims []*Victim) map[*Pod]int {
 		pods[v.Victim.Pods[0]] = v.Pods
 	}
 	return pods
-}
-
-// gangQuota shows the search the rules between tenants, and Eligible.
-type gangQuota struct {
-	problem *gangProblem
-	tenancy *tenancy
-	perSlot []int64 // by resource: how much of it counts as one worker
-}
-
-func (g *gangQuota) Take(unit int32)    { g.tenancy.take(g.problem.eviction(unit)) }
-func (g *gangQuota) Release(unit int32) { g.tenancy.release(g.problem.eviction(unit)) }
-
-func (g *gangQuota) Allows(unit int32) bool {
-	e := g.problem.eviction(unit)
-	return e != nil && g.tenancy.plan.allows(e)
-}
-
-// The terms are the claims of the preemptor's queue and its ancestors, a bit for each from the
-// leaf up, and rule 7.
-const termStay = 1
-
-func termOfClaim(height int) uint64 { return 2 << min(height, 62) }
-
-func (g *gangQuota) Shortfall(terms uint64) int64 {
-	p, total := &g.tenancy.plan, int64(0)
-	for height, queue := 0, p.home; queue >= 0; height, queue = height+1, p.after.Parent(queue) {
-		claims := terms&termOfClaim(height) != 0
-		stays := height == 0 && terms&termStay != 0
-		for r, perSlot := range g.perSlot {
-			if p.requested[r] == 0 {
-				continue
-			}
-			excess := p.after.OverLimit(queue, r)
-			if p.standing == inQuota && p.asked(r) && (claims || stays && p.before.OverGuarantee(queue, r) <= 0) {
-				excess = max(excess, p.after.OverGuarantee(queue, r))
-			}
-			if excess > 0 {
-				const most = 1 << 20 // workers; sums of shortfalls must not overflow
-				total += min(excess/perSlot, most)*victimset.Slot + score.Share(victimset.Slot, excess%perSlot, perSlot)
-			}
-		}
-	}
-	return total
 }

@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption/internal/columnar"
 	"example.com/preemption/internal/cover"
+	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 )
 
@@ -134,7 +135,7 @@ func (s *gangSearch) shareBounds(size int, top int64) [][]shareBound {
 // takes longer than shareBounds and tells more.
 func (s *gangSearch) leastSum(top int64) int64 {
 	options := make([][]cover.Option, len(s.nodes))
-	var list offers
+	var list reclaim.Offers
 	for i := range s.nodes {
 		n := &s.nodes[i]
 		if s.capacity(n, top) == 0 {
@@ -147,10 +148,10 @@ func (s *gangSearch) leastSum(top int64) int64 {
 				list = list[:0]
 				for _, x := range g.items {
 					if missing > 0 && x.Amounts[d] > 0 {
-						list = append(list, offer{score.Plan{Top: math.MinInt32, Sum: x.Cost.Sum}, x.Amounts[d]})
+						list = append(list, reclaim.Offer{Cost: score.Plan{Top: math.MinInt32, Sum: x.Cost.Sum}, Amount: x.Amounts[d]})
 					}
 				}
-				least, _ := list.least(max(missing, 1))
+				least, _ := list.Least(max(missing, 1))
 				sum = max(sum, least.Sum)
 			}
 			options[i] = append(options[i], cover.Option{Count: k, Cost: cover.Cost{Sum: sum + g.cost.Sum}})
@@ -188,7 +189,31 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	for _, i := range set.Chosen {
 		x.refs = append(x.refs, g.refs[i])
 	}
+	if n.leaving {
+		exact := s.await(x, g, set.Chosen, steps)
+		p.exact = p.exact && exact
+	}
 	return x
+}
+
+// await adds to a share the fewest terminating pods that free what its victims leave missing.
+func (s *gangSearch) await(x *share, g *evictable, chosen []int, steps int) (exact bool) {
+	missing := g.missing(s, x.node, x.members)
+	for j := range missing {
+		for _, i := range chosen {
+			missing[j] -= g.items[i].Amounts[j]
+		}
+		for _, w := range g.waits {
+			missing[j] += w.Amounts[j]
+		}
+	}
+	set := s.solver.Cheapest(g.waits, missing, steps)
+	for _, i := range set.Chosen {
+		x.refs = append(x.refs, g.waitRefs[i])
+	}
+	x.cost.Waits += set.Cost.Count
+	s.mixed = s.mixed || len(chosen) > 0 && x.cost.Waits > 0
+	return set.Exact
 }
 
 // evictable are the residents of a node that may go. They sort largest first. One is
@@ -201,12 +226,15 @@ type evictable struct {
 	refs   []int32   // by item
 	sizes  []float64 // by item
 	forced []int32   // others, which have a port that the members want
-	freed  []int64   // by these, by demand
-	avail  []int64   // with all gone, by demand
-	fits   int       // how many members then do
-	cost   cover.Cost
-	lack   []int64
-	slab   []int64
+	// Others, which are terminating. They cost nothing, so the items only have to free the rest.
+	waits    []cover.Item
+	waitRefs []int32
+	freed    []int64 // by the forced and the terminating ones, by demand
+	avail    []int64 // with all gone, by demand
+	fits     int     // how many members then do
+	cost     cover.Cost
+	lack     []int64
+	slab     []int64
 }
 
 // evictableOn returns the residents of a node that may go and have no priority above
@@ -216,7 +244,7 @@ func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 	*g = evictable{items: g.items[:0], refs: g.refs[:0], sizes: g.sizes[:0], forced: g.forced[:0], slab: g.slab[:0],
 		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...), lack: g.lack, cost: cover.Nothing}
 	for i, x := range s.table.Residents(n.index, s.firstUpTo(n, top)) {
-		if s.top(&x) > top || !s.goes(n, &x) {
+		if s.top(n, &x) > top || !s.goes(n, &x) {
 			// It stays: above the top, or a budget or Eligible forbids it. If it has one of
 			// the members' ports none of them fits.
 			if s.clashesWith(n, &x) {
@@ -236,15 +264,20 @@ func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 
 		// What has a port that the members want goes whatever else does: it is no item,
 		// but its cost and what it frees count for every number of members.
-		if s.clashesWith(n, &x) {
-			g.forced, g.cost = append(g.forced, x.Ref), g.cost.Plus(s.cost(&x, top))
-			for j := range amounts {
-				g.freed[j] += amounts[j]
-			}
+		switch cost := s.cost(n, &x, top); {
+		case s.clashesWith(n, &x):
+			g.forced, g.cost = append(g.forced, x.Ref), g.cost.Plus(cost)
+		case cost.Count == 0:
+			wait := cover.Item{Amounts: amounts, Cost: cover.Cost{Count: cost.Waits, Start: score.Never}}
+			g.waits, g.waitRefs = append(g.waits, wait), append(g.waitRefs, x.Ref)
+		default:
+			g.items = append(g.items, cover.Item{Amounts: amounts, Cost: cost})
+			g.refs, g.sizes = append(g.refs, x.Ref), append(g.sizes, s.size(amounts))
 			continue
 		}
-		g.items = append(g.items, cover.Item{Amounts: amounts, Cost: s.cost(&x, top)})
-		g.refs, g.sizes = append(g.refs, x.Ref), append(g.sizes, s.size(amounts))
+		for j := range amounts {
+			g.freed[j] += amounts[j]
+		}
 	}
 	g.fits = s.fitting(n, g.avail)
 	return g
@@ -258,7 +291,7 @@ func (g *evictable) Swap(i, j int) {
 	g.sizes[i], g.sizes[j] = g.sizes[j], g.sizes[i]
 }
 
-// missing is what the node lacks for so many members once the forced are gone.
+// missing is what the node lacks for so many members once the forced and the terminating are gone.
 func (g *evictable) missing(s *gangSearch, n *gangNode, members int) []int64 {
 	g.lack = g.lack[:0]
 	for j, d := range s.demands {
@@ -282,14 +315,17 @@ func (s *gangSearch) size(amounts []int64) float64 {
 
 // cost is what evicting a resident costs, where no budget is violated and top is
 // the highest priority. Of those of that priority the start counts.
-func (s *gangSearch) cost(x *columnar.Resident, top int64) cover.Cost {
+func (s *gangSearch) cost(n *gangNode, x *columnar.Resident, top int64) cover.Cost {
 	c := cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Start: score.Never}
 	start := x.Start
-	if x.Ref < 0 {
+	if v := s.partlyGone(n, x); v != nil {
+		running := s.tenancy().costOf(v)
+		c.Sum, c.Count, c.Waits, start = running.Sum, running.Pods, running.Waits, running.Start
+	} else if x.Ref < 0 {
 		u := s.table.Unit(^x.Ref)
 		c.Sum, c.Count, start = u.Cost.Sum, u.Cost.Pods, u.Cost.Start
 	}
-	if s.top(x) == top {
+	if s.top(n, x) == top {
 		c.Start = start
 	}
 	return c

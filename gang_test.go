@@ -20,6 +20,7 @@ import (
 	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
+	"example.com/preemption/preemptiontest"
 )
 
 // TestBestPlacementIsBest compares with all placements and all sets of victims.
@@ -33,26 +34,8 @@ func TestBestPlacementIsBest(t *testing.T) {
 			t.Fatalf("%v", err)
 		}
 		count[fmt.Sprint(r.Outcome, " ", r.Exact)]++
-		if r.Outcome == preemption.OutcomeIneligible || r.Outcome == preemption.OutcomeWaiting || r.Outcome == preemption.OutcomeUnhelpful && !r.Exact {
-			return
-		}
-		best := bruteForce(e, c, g)
-		if r.Outcome == preemption.OutcomeUnhelpful {
-			if best.placed() >= minCount(g) {
-				t.Fatalf("%s\n%s\nsurely unhelpful, but %v is a plan with victims %v", world.Describe(c), r.Explain(), best.nodes, best.victims)
-			}
-			return
-		}
-		got := planOf(r)
-		if r.Outcome == preemption.OutcomeFits && r.Exact && !mayPreempt(g) {
-			return // fewer fit with nobody evicted
-		}
-		switch d := got.compareCosts(best); {
-		case got.placed() > best.placed() || got.placed() == best.placed() && d < 0:
-			t.Fatalf("%s\n%s\nbetter than everything: %v, want %v", world.Describe(c), r.Explain(), got.cost(), best.cost())
-		case r.Exact && (got.placed() < best.placed() || d > 0):
-			t.Fatalf("%s\n%s\nexact plan places %d at %v, best %d at %v %v", world.Describe(c), r.Explain(),
-				got.placed(), got.cost(), best.placed(), best.cost(), best.victims)
+		if err := preemptiontest.CheckGang(c, r, preemptiontest.Settings{Evaluator: *e, Most: 8}); err != nil {
+			t.Fatalf("%s\n%s\n%v", world.Describe(c), r.Explain(), err)
 		}
 	})
 	t.Log(count)
@@ -89,11 +72,11 @@ func (p *gangPlan) placed() int {
 	return n
 }
 
-// cost adds up the victims pod by pod; what counts first of priorities is the
+// cost adds up the running victims pod by pod; what counts first of priorities is the
 // highest of all.
 func (p *gangPlan) cost() score.Score {
 	s := score.None
-	for _, v := range p.victims {
+	for _, v := range fixture.Running(p.victims) {
 		for _, pod := range v.Pods {
 			start := int64(score.Never)
 			if !pod.Start.IsZero() {
@@ -122,20 +105,24 @@ func minCount(g *preemption.Gang) int {
 	return g.MinCount
 }
 
-func mayPreempt(g *preemption.Gang) bool {
-	if g.Policy != preemption.GangPolicyUnset {
-		return g.Policy == preemption.GangPreempts
+// violatingOf charges the budgets for all potential victims, as the rules do, and returns how many
+// pods of each violate one, by its first pod. For BestPlacement only running pods count.
+func violatingOf(c *preemption.Cluster, potential []*preemption.Victim, planner preemption.Planner) map[*preemption.Pod]int {
+	var charged []*preemption.Victim
+	first := make(map[*preemption.Victim]*preemption.Pod)
+	for _, v := range potential {
+		parts := []*preemption.Victim{v}
+		if _, best := planner.(preemption.BestPlacement); best {
+			parts = fixture.Running(parts)
+		}
+		for _, part := range parts {
+			charged, first[part] = append(charged, part), v.Pods[0]
+		}
 	}
-	return !slices.ContainsFunc(g.Members, func(m *preemption.Pod) bool { return m.PreemptionPolicy == preemption.PreemptNever })
-}
-
-// violatingOf charges the budgets for all potential victims, as the rules do, and
-// returns how many pods of each violate one, by its first pod.
-func violatingOf(c *preemption.Cluster, potential []*preemption.Victim) map[*preemption.Pod]int {
-	violating, _ := c.Release().FilterVictimsWithPDBViolation(potential, c.DisruptionBudgets())
+	violating, _ := c.Release().FilterVictimsWithPDBViolation(charged, c.DisruptionBudgets())
 	pods := make(map[*preemption.Pod]int)
 	for _, v := range violating {
-		pods[v.Victim.Pods[0]] = v.Pods
+		pods[first[v.Victim]] = v.Pods
 	}
 	return pods
 }
@@ -146,47 +133,6 @@ func violationsAmong(victims []*preemption.Victim, violating map[*preemption.Pod
 		n += violating[v.Pods[0]]
 	}
 	return n
-}
-
-// bruteForce tries every placement with every set of victims.
-func bruteForce(e *preemption.Evaluator, c *preemption.Cluster, g *preemption.Gang) *gangPlan {
-	victims := world.GangVictims(e, c, g)
-	violating := violatingOf(c, victims)
-	var best *gangPlan
-	nodes := make([]*preemption.Node, len(g.Members))
-	var place func(i int)
-	place = func(i int) {
-		if i < len(nodes) {
-			nodes[i] = nil
-			place(i + 1)
-			for _, n := range c.Nodes() {
-				nodes[i] = n
-				place(i + 1)
-			}
-			return
-		}
-		p := &gangPlan{nodes: slices.Clone(nodes)}
-		if p.placed() == 0 || best != nil && p.placed() < best.placed() {
-			return
-		}
-		for set := range 1 << len(victims) {
-			x := &gangPlan{nodes: p.nodes}
-			for j, v := range victims {
-				if set&(1<<j) != 0 {
-					x.victims = append(x.victims, v)
-				}
-			}
-			x.violations = violationsAmong(x.victims, violating)
-			if (best == nil || x.better(best)) && feasible(e, c, g, x) {
-				best = x
-			}
-		}
-	}
-	place(0)
-	if best == nil {
-		best = &gangPlan{nodes: make([]*preemption.Node, len(nodes))}
-	}
-	return best
 }
 
 // feasible tests all placed members with the victims gone, by plain dry runs.
@@ -323,11 +269,13 @@ func gangLaws(t fixture.Failer, c *preemption.Cluster, g *preemption.Gang, e *pr
 	if placed(given) && !placed(best) {
 		t.Fatalf("%s\nbest placement: %v, given placement: %v", world.Describe(c), best.Outcome, given.Outcome)
 	}
-	if placed(given) && planOf(given).better(planOf(best)) {
+	potential, rival := world.GangVictims(e, c, g), planOf(given)
+	rival.violations = violationsAmong(rival.victims, violatingOf(c, potential, preemption.BestPlacement{}))
+	if placed(given) && rival.better(planOf(best)) {
 		t.Fatalf("%s\ngiven placement is better: %s\nthan\n%s", world.Describe(c), given.Explain(), best.Explain())
 	}
-	violating := violatingOf(c, world.GangVictims(e, c, g))
 	for _, planner := range planners {
+		violating := violatingOf(c, potential, planner)
 		r, err := e.PreemptGroup(context.Background(), c, g, planner)
 		if err != nil {
 			t.Fatalf("%T: %v", planner, err)

@@ -118,7 +118,7 @@ func (t gangRuns) fits() (Status, error) {
 }
 
 // bySums reports whether gangRooms tells all that the members' own nodes have to say.
-func (q *gangQuery) bySums() bool { return q.sorted.builtin && samePriority(q.gang.Members) }
+func (q *gangQuery) bySums() bool { return q.sorted.builtin && q.sameNominees() }
 
 // trialOf returns the quickest trial for a placement, given its dry runs without some victims.
 func (q *gangQuery) trialOf(nodes []*Node, runs gangRuns, gone []*Victim) trial {

@@ -8,8 +8,11 @@ import (
 // [Pod.Group].
 type PodGroup struct {
 	Namespace, Name string
-	// Priority counts in release 1.37 alone. Otherwise, also with [ClusterState.CustomGroups], a
-	// group has the highest priority of its pods.
+	// Priority ranks the group's victims in release 1.37 alone. Otherwise, also with
+	// [ClusterState.CustomGroups], a group has the highest priority of its pods.
+	//
+	// With custom groups or tenants a nominated pod holds its place at this priority, if that is
+	// higher than its own. Set it to [Gang.Priority].
 	Priority       int32
 	DisruptionMode DisruptionMode
 	// Parent names the CompositePodGroup of the same namespace above this group.

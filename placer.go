@@ -63,6 +63,7 @@ type placing struct {
 	nodes   []*Node                                    // that members may go to
 	placed  []*Node                                    // by member
 	score   func(p *placing, node int, m *Pod) float64 // nil: the first feasible node is taken
+	holding func(m *Pod, n *Node) []*Pod               // the nominees that keep their place
 	ranking *ranking                                   // nil: all nodes are of one rank
 	order   []int                                      // the members that are placed
 	// start is the node that is tried first. Under affinity few are feasible, and one that is found
@@ -92,8 +93,9 @@ func (t *testedNode) count(x *Pod) {
 func newPlacing(filters *gangFilters, view View, score func(*placing, int, *Pod) float64) *placing {
 	p := &placing{view: view, filters: filters, gang: filters.gang, nodes: view.Nodes(), score: score}
 	p.placed, p.tested = make([]*Node, len(p.gang.Members)), make([]testedNode, len(p.nodes))
+	p.holding = func(m *Pod, n *Node) []*Pod { return holding(view, view.NominatedTo(n.Name), m) }
 	if v, ok := view.(*gangView); ok {
-		p.view, p.ranking = v.unconfined(), v.rankNodes()
+		p.view, p.ranking, p.holding = v.unconfined(), v.rankNodes(), v.q.holding
 	}
 	return p
 }
@@ -205,7 +207,7 @@ func (p *placing) test(j int, m *Pod) error {
 		return err
 	}
 	t, n := &p.tested[j], p.nodes[j]
-	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(holding(p.view, p.view.NominatedTo(n.Name), m), p.gang.member)}
+	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(p.holding(m, n), p.gang.member)}
 	status, err := test.fits()
 	t.known, t.score = true, 0
 	t.never = status.Code == Unresolvable && len(test.nominated) == 0

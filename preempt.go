@@ -37,6 +37,7 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
+	e = e.sparingOwnGroups(c, preemptor)
 	r, ok := e.preemptFew(ctx, c, preemptor)
 	if !ok {
 		var err error
@@ -59,7 +60,7 @@ func (e *Evaluator) preemptFew(ctx context.Context, c *Cluster, preemptor *Pod) 
 // ordersIn returns the orders by which candidates are chosen.
 func (e *Evaluator) ordersIn(c *Cluster, preemptor *Pod) []Order {
 	if c.hasTenants() {
-		return e.tenantOrders(c, preemptor)
+		return e.newTenancy(context.Background(), c, preemptor.Priority, preemptor).orders()
 	}
 	return e.orders()
 }
@@ -71,6 +72,7 @@ func (e *Evaluator) Examine(ctx context.Context, c *Cluster, preemptor *Pod) (*E
 	if err := e.validatePreemption(c, preemptor); err != nil {
 		return nil, err
 	}
+	e = e.sparingOwnGroups(c, preemptor)
 	x, err := e.evaluate(ctx, c, preemptor, true)
 	if err != nil {
 		return nil, err
@@ -87,12 +89,16 @@ func (e *Evaluator) contrast(ctx context.Context, c *Cluster, preemptor *Pod, r 
 		return nil
 	}
 	plain := *e
-	plain.Victims, plain.Budgets, plain.Orders, plain.Contrast, plain.Trace = VictimsReprieve, BudgetsAsUpstream, nil, false, nil
+	plain.Victims, plain.Budgets, plain.Orders = VictimsReprieve, BudgetsAsUpstream, nil
+	plain.AnyPriority, plain.Contrast, plain.Trace = false, false, nil
 	upstream, err := plain.Preempt(ctx, c, preemptor)
 	if err != nil {
 		return err
 	}
 	k := &Contrast{Upstream: upstream, Violations: countViolations(upstream.Victims, c.coverage(upstream.Victims))}
+	if c.hasTenants() {
+		k.Violations = c.violationsBy(upstream.Victims)
+	}
 	r.Contrast = k
 	if r.Outcome != OutcomePreempt || upstream.Outcome != OutcomePreempt {
 		return nil
@@ -162,7 +168,8 @@ func (e *Evaluator) evaluate(ctx context.Context, c *Cluster, preemptor *Pod, de
 	for i := range x.Nodes {
 		x.FilterRuns += x.Nodes[i].FilterRuns
 	}
-	if x.Preemptor = preemptor; q.tenants != nil {
+	x.Preemptor = preemptor
+	if q.tenants != nil {
 		q.tenants.complete(&x.Result)
 	}
 	kept := *x // in memory of its own, so that it does not keep the dry runs

@@ -36,6 +36,8 @@ type arbiter interface {
 	selectOn(test *fitTest, node int, prepared Prepared) (Selection, error)
 	// legal reports whether victims that an extender has chosen keep the rules.
 	legal(victims []*Victim) bool
+	// keeps reports whether rule 7 lets a nominee of lower priority keep its place.
+	keeps(nominee *Pod) bool
 	orders() []Order
 	complete(r *Result)
 }
@@ -217,7 +219,18 @@ func (q *query) judge(i int) (Status, error) {
 
 // testOn is the fit test on a node.
 func (q *query) testOn(n *Node, run DryRun, runs *int) fitTest {
-	return fitTest{node: n, run: run, nominated: holding(q.cluster, q.cluster.nominated[n.Name], q.preemptor), runs: runs}
+	return fitTest{node: n, run: run, nominated: q.holding(n), runs: runs}
+}
+
+// holding returns the pods nominated to a node that keep their place against the preemptor.
+func (q *query) holding(n *Node) (held []*Pod) {
+	for _, p := range q.cluster.nominated[n.Name] {
+		kept := !q.cluster.yields(p, q.preemptor, q.preemptor.Priority) || q.tenants != nil && q.tenants.keeps(p)
+		if kept && !samePod(p, q.preemptor) {
+			held = append(held, p)
+		}
+	}
+	return held
 }
 
 // begin returns the node's dry run, the same for both phases: judging leaves it
@@ -397,7 +410,7 @@ func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Sele
 		Preemptor:    q.preemptor,
 		Node:         s.node,
 		DryRun:       run,
-		Nominated:    q.cluster.nominated[s.node.Name],
+		held:         q.holding(s.node),
 		BudgetPolicy: q.Budgets,
 		Release:      q.cluster.release,
 		Eligible:     q.Eligible,

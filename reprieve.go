@@ -41,6 +41,8 @@ type NodeCase struct {
 	// coverage stands in for the selectors of Budgets where it is known what they
 	// cover.
 	coverage func([]*Victim) coverage
+	// held stands in for Nominated where it is known which hold their place.
+	held []*Pod
 	// runs counts the calls of Fits, unless nil.
 	runs *int
 	// ranked says that Victims are those that the preemptor may evict, the most important
@@ -153,7 +155,8 @@ func (c *NodeCase) badVictim(p *Pod, err error) error {
 }
 
 func (c *NodeCase) fitTest() *fitTest {
-	return &fitTest{node: c.Node, run: c.DryRun, nominated: holding(nil, c.Nominated, c.Preemptor), runs: c.runs}
+	held := append(holding(nil, c.Nominated, c.Preemptor), c.held...)
+	return &fitTest{node: c.Node, run: c.DryRun, nominated: held, runs: c.runs}
 }
 
 // selectFrom is SelectVictimsOnNode from its second step on, given the victims

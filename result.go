@@ -13,7 +13,7 @@ type Result struct {
 	Preemptor *Pod
 	Outcome   Outcome
 	// Reason says why not, for the outcomes ineligible, waiting and, where extenders
-	// left no node or no victims can meet a queue's limit, unhelpful.
+	// left no node, no victims can meet a queue's limit or a search was cut short, unhelpful.
 	// [Examination.Message] has the reasons node by node.
 	Reason string
 	// Node is the node to clear (preempt), the one that is being cleared (waiting),
@@ -44,7 +44,8 @@ type Result struct {
 	// important first. See [Result.GraceLeft].
 	Waiting []*Pod
 	// ClearNominations are the pods of lower priority nominated to the node. They
-	// lose their claim to the room that is made.
+	// lose their claim to the room that is made. With queues it also lists the nominees of the
+	// preemptor's queue, on any node, whose quota it needs, even if the outcome is that it fits.
 	ClearNominations []*Pod
 	// Nomination says what becomes of the preemptor's own nomination.
 	Nomination Nomination
@@ -154,7 +155,7 @@ func (c *Cluster) preempt(preemptor *Pod, best *Candidate) Result {
 // A Contrast is what kube-scheduler's policy would have decided, beside a result
 // of another policy.
 type Contrast struct {
-	// Upstream is the decision with the zero values of Victims, Budgets and Orders.
+	// Upstream is the decision with the zero values of Victims, Budgets, Orders and AnyPriority.
 	Upstream *Result
 	// Violations counts the pods of its victims whose eviction violates a budget,
 	// exactly.

@@ -7,171 +7,98 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 )
 
-// tenancy is one preemptor's view of a cluster with tenants: the plan so far, and the evictions
-// that it may take. These are made when first asked for. One goroutine uses it.
+// A tenancy translates a cluster into the numbers of internal/reclaim, for one preemptor: it has the
+// plan so far, and makes evictions when they are first asked for. Without queues the rules are those
+// of priority alone. One goroutine uses it.
 type tenancy struct {
-	plan      tenantPlan
+	plan      *reclaim.Plan
 	evaluator *Evaluator
 	ctx       context.Context
 	cluster   *Cluster
 	preemptor *Pod  // for a gang, its first member
 	priority  int32 // for a gang, the group's
-	reordered bool  // plans are compared in another order than the default one
 	byCost    bool  // Pod.Cost counts
-	small     bool  // the cluster is: searches go through all plans
-	narrowed  bool  // some legal plans are left out, so no result is exact
+	nominees
 
-	leaves  []leafView
+	units   []boundUnit         // by the ID of an eviction
 	ofPod   map[int32]*eviction // of plain pods; nil: it may not be evicted
 	ofUnit  map[*groupUnit][]*eviction
 	under   map[int][]int32     // by queue: the bound pods below it
 	pools   map[int][]*eviction // by queue, for the members placed so far
-	reasons map[breach]string
+	pdbs    map[*budgetEntry]int32
+	reasons map[reclaim.Breach]string
 }
 
-// leafView is what a leaf queue is to the preemptor.
-type leafView struct {
-	side   []int
-	branch int
-	// For the members placed so far:
-	access access
-	barred breach // why it is accessNone
+type eviction = reclaim.Eviction
+
+// A boundUnit is the pods behind an eviction.
+type boundUnit struct {
+	victim *Victim
+	pods   []int32
 }
-
-// An access says whether a queue's pods may be evicted. The lower ones are tried first.
-type access uint8
-
-const (
-	accessReclaim  access = iota // it borrows, and the preemptor has a claim; or the pod is terminating
-	accessOwn                    // it is the preemptor's queue, or a ByPriority leaf
-	accessIfClaims               // it borrows, but a claim takes victims in the preemptor's branch
-	accessNone
-)
 
 var noQueues, _ = quota.New(nil)
 
 // newTenancy begins a plan that places none of the members. Their own nominations are no use: they
-// are being placed anew.
+// are being placed again.
 func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, members ...*Pod) *tenancy {
-	t := &tenancy{evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority, small: c.small(),
+	t := &tenancy{
+		evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority,
 		ofPod: make(map[int32]*eviction), ofUnit: make(map[*groupUnit][]*eviction), under: make(map[int][]int32),
-		pools: make(map[int][]*eviction), reasons: make(map[breach]string)}
-	t.plan.before = quota.NewUsage(noQueues)
-	if len(c.queues.list) > 0 {
-		t.plan.before = c.queues.usage.Clone()
+		pools: make(map[int][]*eviction), pdbs: make(map[*budgetEntry]int32), reasons: make(map[reclaim.Breach]string),
 	}
-	t.plan.standing, t.plan.nominated = c.standingOf(t.preemptor.Queue, priority), c.queues.nominated
-	t.plan.home, _ = t.plan.before.Find(t.preemptor.Queue)
-	for _, m := range members {
-		if id := c.pods.find(m.Namespace, m.Name); id >= 0 && c.nominations[id] != "" && samePod(c.pods.at(id).pod, m) {
-			q, _ := c.queueOf(id)
-			t.plan.before.Add(q, t.quotaOf(c.pods.at(id).pod), -1)
-		}
+	use, nominated := c.queues.usage, c.queues.nominated
+	if len(c.queues.list) == 0 {
+		use, nominated = quota.NewUsage(noQueues), quota.NewUsage(noQueues)
 	}
-	t.plan.after = t.plan.before.Clone()
-	t.plan.requested = t.quotaOf()
-	t.leaves = make([]leafView, t.plan.before.Len())
+	home, _ := use.Find(t.preemptor.Queue)
+	t.plan = reclaim.NewPlan(use, nominated, reclaim.Preemptor{
+		Queue: home, Standing: c.standingOf(t.preemptor.Queue, priority), AnyClaim: e.AnyClaim,
+		Respect: e.Budgets == BudgetsRespected, Wanted: c.quotaOf(members...), Evictable: t.evictable,
+	})
+	t.enterNominees(members)
 	return t
-}
-
-// quotaOf sums what pods use, by resource. Bound pods that are terminating use nothing.
-func (t *tenancy) quotaOf(pods ...*Pod) []int64 {
-	sums := make([]int64, len(t.plan.before.Resources()))
-	for _, p := range pods {
-		for r, resource := range t.plan.before.Resources() {
-			if p.NodeName == "" || p.Termination == NotTerminating {
-				sums[r] = saturated(sums[r], quotaRequest(p, resource))
-			}
-		}
-	}
-	return sums
 }
 
 // request adds members to the plan (+1), or takes them out (-1).
 func (t *tenancy) request(sign int64, members ...*Pod) {
-	amounts := t.quotaOf(members...)
-	t.plan.after.Add(t.plan.home, amounts, sign)
-	for r, amount := range amounts {
-		t.plan.requested[r] += sign * amount
-	}
+	t.plan.Request(t.cluster.quotaOf(members...), sign)
 }
 
-// surveyLeaves finds the access to every leaf. A search begins with it, after request: evictions
-// that it takes and releases do not change whose pods are in question. Unless it is
-// thorough, it gives up on claims that are far out of reach.
-func (t *tenancy) surveyLeaves(thorough bool) {
-	for q := range t.leaves {
-		l := &t.leaves[q]
-		l.access = accessOwn
-		if q == t.plan.home || t.plan.after.Inner(q) || t.plan.after.ByPriority(q) {
-			continue
-		}
-		if l.side == nil {
-			l.side, l.branch = t.plan.after.Side(q, t.plan.home), t.plan.after.Branch(t.plan.home, q)
-		}
-		switch within, claim := t.withinGuarantee(l.side), t.plan.claimOf(l.branch); {
-		case t.plan.standing != inQuota: // rule 6, if it holds, depends on what each pod requests
-			l.access = accessReclaim
-		case !t.plan.asksAny():
-			l.access, l.barred = accessNone, claim
-		case within != quota.None:
-			l.access, l.barred = accessNone, breach{rule: ruleBorrowed, queue: within}
-		case !claim.found():
-			l.access = accessReclaim
-		case thorough || claim.excess/2 <= t.plan.requested[claim.resource]:
-			l.access = accessIfClaims
-		default: // earning the claim would take many more victims than making room
-			l.access, l.barred = accessNone, claim
-			t.narrowed = true
-		}
-	}
+// survey finds whose pods are in question for the members placed so far.
+func (t *tenancy) survey() {
+	t.plan.Survey(t.cluster.queues.members)
 	clear(t.pools)
 }
 
-// withinGuarantee returns the first of the queues that is over in no asked resource.
-func (t *tenancy) withinGuarantee(side []int) int {
-	for _, q := range side {
-		over := false
-		for r := range t.plan.requested {
-			over = over || t.plan.asked(r) && t.plan.after.OverGuarantee(q, r) > 0
-		}
-		if !over {
-			return q
-		}
-	}
-	return quota.None
-}
+// narrowed reports whether the survey has left legal plans out, so that no result is exact.
+func (t *tenancy) narrowed() bool { return len(t.plan.Forgone()) > 0 }
 
-// accessTo returns the access to a bound pod.
-func (t *tenancy) accessTo(id int32) access {
-	q, leaving := t.cluster.queueOf(id)
-	if leaving && t.leaves[q].access != accessOwn {
-		return accessReclaim
-	}
-	return t.leaves[q].access
-}
-
-// inQuestion reports whether access and priority leave a bound pod a possible victim.
-func (t *tenancy) inQuestion(id, priority int32) bool {
-	a := t.accessTo(id)
-	reclaims := a != accessOwn && t.plan.standing == inQuota
-	return a != accessNone && priority < ceiling(t.priority, t.evaluator.AnyPriority || reclaims)
-}
-
-func (t *tenancy) accessBy(e *eviction) access {
+// accessTo returns the access to a bound pod of some priority, without reading the pod.
+func (t *tenancy) accessTo(id, priority int32, leaving bool) reclaim.Access {
+	q, governed := t.cluster.queueOf(id)
 	switch {
-	case e.outside:
-		return accessOwn
-	case e.leaving && e.queue != t.plan.home:
-		return accessReclaim
+	case priority >= ceiling(t.priority, t.evaluator.AnyPriority || t.plan.Reclaims(q)):
+		return reclaim.Barred
+	case leaving:
+		return reclaim.Reclaimable
 	}
-	return t.leaves[e.queue].access
+	return t.plan.Access(q, governed, priority < t.priority)
 }
 
-// on returns the evictions with a pod on a node, in the order in which they are tried.
+// inQuestion reports whether its queue leaves a bound pod a possible victim, at any priority.
+func (t *tenancy) inQuestion(id int32) bool {
+	q, governed := t.cluster.queueOf(id)
+	return t.plan.Access(q, governed, true) != reclaim.Barred || t.cluster.isLeaving(id)
+}
+
+func (t *tenancy) victim(e *eviction) *Victim { return t.units[e.ID].victim }
+
+// on returns the evictions with a pod on a node, the most expendable first.
 func (t *tenancy) on(node int) []*eviction {
 	var list []*eviction
 	c := t.cluster
@@ -181,25 +108,26 @@ func (t *tenancy) on(node int) []*eviction {
 			continue
 		}
 		for _, e := range t.appendUnit(nil, c.engine.units[^ref]) {
-			if slices.Contains(e.victim.Nodes, c.nodes[node]) {
+			if slices.Contains(t.victim(e).Nodes, c.nodes[node]) {
 				list = append(list, e)
 			}
 		}
 	}
 	slices.Reverse(list) // rows begin with the most important
-	return t.inOrder(list)
+	t.Sort(list)
+	return list
 }
 
-// pool returns the evictions below a queue, on whatever node, in the order in which they are tried.
-// With quota.None it returns all.
-func (t *tenancy) pool(queue int) []*eviction {
+// Pool returns the evictions below a queue, on whatever node, the most expendable first. With
+// quota.None it returns all.
+func (t *tenancy) Pool(queue int) []*eviction {
 	if list, known := t.pools[queue]; known {
 		return list
 	}
 	var list []*eviction
 	seen := make(map[*groupUnit]bool)
 	for _, id := range t.podsUnder(queue) {
-		if t.accessTo(id) == accessNone {
+		if !t.inQuestion(id) {
 			continue
 		}
 		if u := t.cluster.unitOf[id]; u == nil {
@@ -212,9 +140,11 @@ func (t *tenancy) pool(queue int) []*eviction {
 
 	// Pod numbers depend on the cluster's history, which must not decide between equals.
 	slices.SortFunc(list, func(a, b *eviction) int {
-		return cmp.Or(compareSeats(b.victim.Pods[0], a.victim.Pods[0]), len(a.pods)-len(b.pods))
+		x, y := t.victim(a), t.victim(b)
+		return cmp.Or(compareSeats(y.Pods[0], x.Pods[0]), len(x.Pods)-len(y.Pods))
 	})
-	t.pools[queue] = t.inOrder(list)
+	t.Sort(list)
+	t.pools[queue] = list
 	return list
 }
 
@@ -223,9 +153,10 @@ func (t *tenancy) podsUnder(queue int) []int32 {
 	if known {
 		return ids
 	}
-	below := make([]bool, len(t.leaves))
+	tree := t.plan.Tree()
+	below := make([]bool, tree.Len())
 	for q := range below {
-		below[q] = t.plan.after.Contains(queue, q)
+		below[q] = tree.Contains(queue, q)
 	}
 	for i := range t.cluster.pods.entries {
 		if q, _ := t.cluster.queueOf(int32(i)); below[q] {
@@ -238,20 +169,21 @@ func (t *tenancy) podsUnder(queue int) []int32 {
 	return ids
 }
 
-// inOrder sorts evictions, the most expendable first.
-func (t *tenancy) inOrder(list []*eviction) []*eviction {
-	slices.SortStableFunc(list, t.compareExpendable)
-	return list
-}
-
-func (t *tenancy) compareExpendable(a, b *eviction) int {
-	if d := cmp.Or(compareBools(a.violates, b.violates), cmp.Compare(t.accessBy(a), t.accessBy(b))); d != 0 {
-		return d
-	}
-	if t.evaluator.Compare != nil && t.ctx.Err() == nil {
-		return t.evaluator.Compare(a.victim, b.victim)
-	}
-	return cmp.Or(cmp.Compare(a.victim.Priority, b.victim.Priority), compareBools(a.ends(), b.ends()), CompareImportance(a.victim, b.victim))
+// Sort puts the most expendable first: waiting costs nothing, and then the order is that of plans.
+func (t *tenancy) Sort(list []*eviction) {
+	slices.SortStableFunc(list, func(a, b *eviction) int {
+		if a.Leaving != b.Leaving {
+			return compareBools(b.Leaving, a.Leaving)
+		}
+		if d := cmp.Or(compareBools(t.plan.Exhausts(a), t.plan.Exhausts(b)), t.plan.Rank(a)-t.plan.Rank(b)); d != 0 {
+			return d
+		}
+		x, y := t.victim(a), t.victim(b)
+		if t.evaluator.Compare != nil && t.ctx.Err() == nil {
+			return t.evaluator.Compare(x, y)
+		}
+		return cmp.Or(cmp.Compare(x.Priority, y.Priority), compareBools(a.Ends(), b.Ends()), CompareImportance(x, y))
+	})
 }
 
 // compareBools puts false before true.
@@ -265,12 +197,20 @@ func compareBools(a, b bool) int {
 	return -1
 }
 
-// appendPod appends the eviction of a plain pod, if it may be taken.
+// Err returns why the context has ended, nil if it has not.
+func (t *tenancy) Err() error {
+	if t.ctx.Err() == nil {
+		return nil
+	}
+	return context.Cause(t.ctx)
+}
+
+// appendPod appends the eviction of a plain pod, if it is in question.
 func (t *tenancy) appendPod(list []*eviction, id int32) []*eviction {
-	if t.accessTo(id) == accessNone {
+	if !t.inQuestion(id) {
 		return list
 	}
-	if e := t.evictionOf(id); e != nil {
+	if e := t.evictionOf(id); e != nil && t.plan.AccessTo(e) != reclaim.Barred {
 		return append(list, e)
 	}
 	return list
@@ -289,105 +229,182 @@ func (t *tenancy) evictionOf(id int32) *eviction {
 	return e
 }
 
-// appendUnit appends the evictions of a unit that may be taken.
+// appendUnit appends the evictions of a unit that are in question.
 func (t *tenancy) appendUnit(list []*eviction, u *groupUnit) []*eviction {
-	if !slices.ContainsFunc(u.members, func(id int32) bool { return t.accessTo(id) != accessNone }) {
+	if !slices.ContainsFunc(u.members, t.inQuestion) {
 		return list
 	}
-	all, known := t.ofUnit[u]
-	if !known {
-		all = t.evictionsOf(u)
-		t.ofUnit[u] = all
-	}
-	for _, e := range all {
-		if t.accessBy(e) != accessNone {
+	for _, e := range t.evictionsOf(u) {
+		if t.plan.AccessTo(e) != reclaim.Barred {
 			list = append(list, e)
 		}
 	}
 	return list
 }
 
-// evictionsOf returns the ways in which a unit may lose pods. A composite group with pods in several
-// queues has none.
-func (t *tenancy) evictionsOf(u *groupUnit) (list []*eviction) {
-	c := t.cluster
-	whole, minimum := c.victimIn(u), c.minimumOf(u)
-	if minimum == 0 {
-		spansQueues := slices.ContainsFunc(whole.Pods, func(p *Pod) bool { return p.Queue != whole.Pods[0].Queue })
-		if !spansQueues && t.permits(whole) {
-			list = append(list, t.newEviction(whole, u.members))
-		}
+// evictionsOf returns the ways in which rule 4 lets a unit lose pods, a group's end before its
+// single pods. A composite group with pods in several queues has none.
+func (t *tenancy) evictionsOf(u *groupUnit) []*eviction {
+	list, known := t.ofUnit[u]
+	if known {
 		return list
 	}
+	whole := t.cluster.victimIn(u)
+	spansQueues := slices.ContainsFunc(whole.Pods, func(p *Pod) bool { return p.Queue != whole.Pods[0].Queue })
+	if minimum := t.cluster.minimumOf(u); minimum > 0 {
+		list = t.elasticEvictions(whole, u.members, minimum)
+	} else if !spansQueues && t.permits(whole) {
+		list = append(list, t.newEviction(whole, u.members))
+	}
+	t.ofUnit[u] = list
+	return list
+}
 
-	g, running := &elasticGroup{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: math.MinInt32}
+func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) (list []*eviction) {
+	c := t.cluster
+	g, running := &reclaim.Group{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: math.MinInt32}
 	var ids []int32
 	for i, p := range whole.Pods {
 		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
 		if p.Termination == NotTerminating {
-			running.Priority = max(running.Priority, v.Priority)
-			running.Pods = append(running.Pods, p)
-			running.Nodes = append(running.Nodes, whole.Nodes[i])
-			ids = append(ids, u.members[i])
+			running.join(p, whole.Nodes[i], v.Priority)
+			ids = append(ids, members[i])
 		}
 		if !t.permits(v) {
 			continue
 		}
-		if e := t.newEviction(v, u.members[i:i+1]); e.leaving {
+		if e := t.newEviction(v, members[i:i+1]); e.Leaving {
 			list = append(list, e)
 		} else {
-			e.group = g
-			g.singles = append(g.singles, e)
+			e.Group = g
+			g.Singles = append(g.Singles, e)
 		}
 	}
-	g.surplus = max(len(ids)-minimum, 0)
-	if len(ids) > 0 && len(g.singles) == len(ids) {
-		g.end = t.newEviction(running, ids)
-		core := slices.SortedFunc(slices.Values(running.Pods), func(a, b *Pod) int {
-			return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(startOf(a.Start), startOf(b.Start)), compareSeats(a, b))
-		})
-		g.end.group, g.end.unit = g, t.quotaOf(core[:min(minimum, len(core))]...)
-		list = append(list, g.end)
+	g.Surplus = max(len(ids)-minimum, 0)
+	if len(ids) > 0 && len(g.Singles) == len(ids) {
+		g.End = t.newEviction(running, ids)
+		g.End.Group, g.End.Unit = g, t.core(running.Pods, minimum)
+		list = append(list, g.End)
 	}
-	if g.surplus == 0 {
-		g.singles = nil
+	if g.Surplus == 0 {
+		g.Singles = nil
 	}
-	return append(list, g.singles...)
+	return append(list, g.Singles...)
+}
+
+// core returns what rule 6 puts back of a group that ends: its most important pods up to the minimum,
+// and for each governed resource that these lack the most important pod that holds it. Otherwise a
+// launcher without a GPU would decide for its workers.
+func (t *tenancy) core(pods []*Pod, minimum int) []int64 {
+	pods = slices.SortedFunc(slices.Values(pods), func(a, b *Pod) int {
+		byStart := cmp.Compare(startOf(a.Start), startOf(b.Start))
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), byStart, compareSeats(a, b))
+	})
+	unit := t.cluster.quotaOf()
+	for i, p := range pods {
+		held, needed := t.cluster.quotaOf(p), i < minimum
+		for r, amount := range held {
+			needed = needed || amount > 0 && unit[r] == 0 && t.plan.Tree().Governed(r)
+		}
+		for r := 0; needed && r < len(unit); r++ {
+			unit[r] = saturated(unit[r], held[r])
+		}
+	}
+	return unit
 }
 
 // permits applies rule 4. Once the context is done it permits nothing; the search then fails.
 func (t *tenancy) permits(v *Victim) bool {
+	eligible := func(n *Node) bool { return t.ctx.Err() == nil && t.evaluator.Eligible(t.preemptor, v, n) }
 	return t.cluster.outranks(t.preemptor, t.priority, t.evaluator.AnyPriority, v) &&
-		(t.evaluator.Eligible == nil || v.affected(func(n *Node) bool { return t.ctx.Err() == nil && t.evaluator.Eligible(t.preemptor, v, n) }))
+		(t.evaluator.Eligible == nil || v.affected(eligible))
 }
 
 func (t *tenancy) newEviction(v *Victim, pods []int32) *eviction {
 	c := t.cluster
 	q, _ := c.queueOf(pods[0])
-	e := &eviction{victim: v, pods: pods, queue: q, side: t.leaves[q].side, branch: t.leaves[q].branch, freed: t.quotaOf(v.Pods...)}
-	if c.standingOf(v.Pods[0].Queue, v.Priority) != inQuota {
-		e.outside, e.side = true, nil
+	e := &eviction{
+		ID: int32(len(t.units)), Queue: q, Freed: c.quotaOf(v.Pods...), Cost: t.costOf(v),
+		Lower: c.rankOf(v) < t.priority, Outside: c.outside(v),
 	}
-	e.unit, e.cost = e.freed, c.costOf(t.preemptor, v)
-	if t.byCost {
-		e.cost.Cost = scoreOf([]*Victim{v}).Cost
+	e.Unit, e.Leaving = e.Freed, e.Cost.Pods == 0
+	if !t.byCost {
+		e.Cost.Cost = score.Total{}
 	}
-	e.leaving = !slices.ContainsFunc(v.Pods, func(p *Pod) bool { return p.Termination == NotTerminating })
-	e.covered = slices.ContainsFunc(pods, func(id int32) bool { return c.pods.at(id).cover != noCover })
-	e.violates = e.covered && c.overdrawn(v)
+	for i, id := range pods {
+		if v.Pods[i].Termination == NotTerminating {
+			e.PDBs = t.appendPDBs(e.PDBs, c.pods.at(id).cover)
+		}
+	}
+	t.units = append(t.units, boundUnit{v, pods})
 	return e
 }
 
-// costOf returns what victims cost a preemptor, violations and Pod.Cost left aside.
-func (c *Cluster) costOf(preemptor *Pod, victims ...*Victim) score.Plan {
-	s := scoreOf(victims)
-	cost := score.Plan{Top: s.Highest, Sum: s.Sum, Pods: s.Pods, Start: s.Start}
+// appendPDBs appends the plan's numbers for a set of PDBs.
+func (t *tenancy) appendPDBs(list []int32, cover int32) []int32 {
+	for _, b := range t.cluster.covers.budgets(cover) {
+		if _, known := t.pdbs[b]; !known {
+			t.pdbs[b] = t.plan.AddPDB(int64(b.budget.Allowed))
+		}
+		list = append(list, t.pdbs[b])
+	}
+	return list
+}
+
+// evictionsFor returns the evictions that take exactly the pods of these victims, and false if rule 4
+// or a group rules that out.
+func (t *tenancy) evictionsFor(victims []*Victim) (list []*eviction, ok bool) {
+	c, left := t.cluster, make(map[int32]bool)
+	var ways []*eviction
+	seen := make(map[*groupUnit]bool)
+	for _, p := range (&Candidate{Victims: victims}).Pods() {
+		id := c.pods.find(p.Namespace, p.Name)
+		if id < 0 || c.slotOf(id) == nil {
+			return nil, false
+		}
+		left[id] = true
+		if u := c.unitOf[id]; u == nil {
+			ways = append(ways, t.evictionOf(id))
+		} else if !seen[u] {
+			seen[u] = true
+			ways = append(ways, t.evictionsOf(u)...)
+		}
+	}
+	for _, e := range ways {
+		if e == nil || slices.ContainsFunc(t.units[e.ID].pods, func(id int32) bool { return !left[id] }) {
+			continue
+		}
+		for _, id := range t.units[e.ID].pods {
+			delete(left, id)
+		}
+		list = append(list, e)
+	}
+	return list, len(left) == 0
+}
+
+// costOf returns what victims cost, but for violations. It reads nothing that a search changes.
+func (t *tenancy) costOf(victims ...*Victim) score.Plan {
+	c, cost := t.cluster, score.Free
 	for _, v := range victims {
-		if queue := v.Pods[0].Queue; queue == preemptor.Queue || c.standingOf(queue, v.Priority) != inQuota {
+		running := 0
+		for _, p := range v.Pods {
+			if p.Termination != NotTerminating {
+				cost = cost.Plus(score.Waiting)
+				continue
+			}
+			running++
+			own := score.PlanOfPod(p.Priority, startOf(p.Start))
+			own.Cost = score.TotalOf(p.Cost)
+			if p.Queue == t.preemptor.Queue || t.lastResort(p) {
+				own.Own = 1
+			}
+			cost = cost.Plus(own)
+		}
+		if running > 0 && c.outside(v) {
 			cost.Own = 1
 		}
 		if v.Kind == KindPodGroup && v.Group != "" {
-			if g := c.groups.pod[objectKey{v.Pods[0].Namespace, v.Group}]; g.elastic() && len(v.Pods) > g.MinCount {
+			if g := c.groups.pod[objectKey{v.Pods[0].Namespace, v.Group}]; g.elastic() && running > g.MinCount {
 				cost.Ended++
 			}
 		}
@@ -395,78 +412,42 @@ func (c *Cluster) costOf(preemptor *Pod, victims ...*Victim) score.Plan {
 	return cost
 }
 
-// take adds an eviction to the plan, and release takes it out again.
-func (t *tenancy) take(e *eviction) {
-	t.plan.evictions = append(t.plan.evictions, e)
-	t.count(e, +1)
-}
-
-func (t *tenancy) release(e *eviction) {
-	i := len(t.plan.evictions) - 1
-	for t.plan.evictions[i] != e {
-		i--
-	}
-	t.plan.evictions = slices.Delete(t.plan.evictions, i, i+1)
-	t.count(e, -1)
-}
-
-func (t *tenancy) count(e *eviction, sign int) {
-	e.taken = sign > 0
-	t.plan.after.Add(e.queue, e.freed, int64(-sign))
-	if e.group != nil && !e.ends() {
-		e.group.lost += sign
-	}
-}
-
-// reset makes these the evictions of the plan.
-func (t *tenancy) reset(evictions []*eviction) {
-	for len(t.plan.evictions) > 0 {
-		t.release(t.plan.evictions[len(t.plan.evictions)-1])
-	}
-	for _, e := range evictions {
-		t.take(e)
-	}
-}
-
-// clear empties the plan of members and victims.
-func (t *tenancy) clear() {
-	t.reset(nil)
-	t.plan.after.Add(t.plan.home, t.plan.requested, -1)
-	clear(t.plan.requested)
+func (t *tenancy) lastResort(p *Pod) bool {
+	tree := t.plan.Tree()
+	q, _ := tree.Find(p.Queue)
+	return t.plan.LastResort(q, func(r int) bool { return p.Requests[tree.Resources()[r]] > 0 })
 }
 
 // victimsOf returns the victims of evictions, most important first.
 func (t *tenancy) victimsOf(evictions []*eviction) []*Victim {
 	victims := make([]*Victim, len(evictions))
 	for i, e := range evictions {
-		victims[i] = e.victim
+		victims[i] = t.victim(e)
 	}
 	slices.SortFunc(victims, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
 	sortByImportance(victims, t.evaluator.Compare)
 	return victims
 }
 
-// violationsOf counts the pods that violate a PDB if exactly these are evicted.
-func (t *tenancy) violationsOf(evictions []*eviction) int {
-	var covered []*eviction
-	for _, e := range evictions {
-		if e.covered {
-			covered = append(covered, e)
-		}
-	}
-	if len(covered) == 0 {
-		return 0
-	}
-	victims := t.victimsOf(covered)
-	return countViolations(victims, t.cluster.coverage(victims))
+// Violations counts the running pods that violate a PDB if exactly these are evicted.
+func (t *tenancy) Violations(evictions []*eviction) int {
+	covered := slices.DeleteFunc(slices.Clone(evictions), func(e *eviction) bool { return len(e.PDBs) == 0 })
+	return t.cluster.violationsBy(t.victimsOf(covered))
 }
 
-// priceOf returns the cost of evictions.
-func (t *tenancy) priceOf(evictions []*eviction) score.Plan {
-	cost := score.Free
-	for _, e := range evictions {
-		cost = cost.Plus(e.cost)
+// borrowings lists the queues on the sides of foreign victims that were over in an asked resource.
+func (t *tenancy) borrowings(victims []*Victim) (list []Borrowing) {
+	tree := t.plan.Tree()
+	var leaves []int
+	for _, v := range withoutTerminating(victims) {
+		if t.plan.Standing != reclaim.Critical && !t.cluster.outside(v) {
+			q, _ := tree.Find(v.Pods[0].Queue)
+			leaves = append(leaves, q)
+		}
 	}
-	cost.Violations = int64(t.violationsOf(evictions))
-	return cost
+	for _, b := range t.plan.Borrowings(leaves) {
+		guarantee := tree.Guarantee(b.Queue, b.Resource)
+		list = append(list, Borrowing{tree.Name(b.Queue), tree.Resources()[b.Resource], b.Use, guarantee})
+	}
+	return list
 }

@@ -1,11 +1,13 @@
 package preemption
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 )
 
@@ -20,50 +22,46 @@ var errOutOfSteps = errors.New("the search ran out of steps")
 // returns the best plan so far, not exact.
 func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	t := q.tenancy()
-	defer t.clear()
+	defer t.plan.Clear()
 	room := &anyPlacement{q: q, steps: exhaustiveSteps}
 	if err := room.begin(); err != nil {
 		return nil, err
 	}
-	var best *tenantSearch
+	var best reclaim.Result
 	p := q.newPlan()
 	try := func(members []int) error {
-		t.clear()
+		t.plan.Clear()
 		for _, i := range members {
 			t.request(+1, q.gang.Members[i])
 		}
-		t.surveyLeaves(true)
+		t.survey()
 		room.members = members
-		s := t.newSearch(room, score.Plan.Compare, smallClusterSteps)
-		s.nearby, s.monotone = t.pool(quota.None), q.sorted.local
-		if best != nil {
-			s.found, s.bestCost = true, best.bestCost
+		s := &reclaim.Search{
+			Plan: t.plan, Cluster: t, Room: tenantRoom{t, room}, Nearby: t.Pool(quota.None), Monotone: q.sorted.local,
+			Compare: score.Plan.Compare, Steps: smallClusterSteps, Result: best,
 		}
-		s.extend()
-		room.steps -= 1 + len(members) + smallClusterSteps - s.steps
-		if s.err == nil && (s.cut || room.steps < 0) {
-			s.err = errOutOfSteps
+		s.Run()
+		room.steps -= 1 + len(members) + smallClusterSteps - s.Steps
+		if s.Err == nil && s.Found && (!best.Found || s.Cost != best.Cost) {
+			s.Err = room.placeWithout(t.victimsOf(s.Best), p.nodes)
+			if s.Err == nil {
+				best = s.Result
+			}
 		}
-		if s.err != nil || !s.found || best != nil && s.bestCost == best.bestCost {
-			return s.err
+		if s.Err == nil && (s.Cut || room.steps < 0) {
+			return errOutOfSteps
 		}
-		s.adopt(s.best)
-		if s.fits() {
-			best = s
-			copy(p.nodes, room.nodes)
-		}
-		s.adopt(nil)
-		return s.err
+		return s.Err
 	}
 	var err error
-	for count := len(q.gang.Members); count >= q.gang.minCount() && best == nil && err == nil; count-- {
+	for count := len(q.gang.Members); count >= q.gang.minCount() && !best.Found && err == nil; count-- {
 		err = q.eachChoice(upTo(q.gang.Required), q.gang.Required, count, try)
 	}
 	if err != nil && !errors.Is(err, errOutOfSteps) {
 		return nil, err
 	}
-	t.clear()
-	if best == nil { // placing one by one has the reasons
+	t.plan.Clear()
+	if !best.Found { // placing one by one has the reasons
 		explained, failure := q.oneByOne(memberPlan{order: upTo(len(p.nodes)), best: true})
 		if failure == nil {
 			explained.exact = err == nil && !explained.starts() && !q.vetoed
@@ -73,12 +71,12 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	for i, n := range p.nodes {
 		if n == nil {
 			const reason = "no legal plan places it beside the others"
-			p.refused(i, reason, Status{Code: Unschedulable, Reasons: []string{reason}})
+			p.refused(i, reason, unschedulable(reason))
 		} else {
 			t.request(+1, q.gang.Members[i])
 		}
 	}
-	t.reset(best.best)
+	t.plan.Reset(best.Best)
 	p.exact = err == nil
 	return q.finish(p)
 }
@@ -179,6 +177,23 @@ func (a *anyPlacement) fits() (Status, error) {
 		return Status{}, err
 	}
 	return Status{Code: Unschedulable}, nil
+}
+
+// placeWithout copies the placement that some victims make room for.
+func (a *anyPlacement) placeWithout(victims []*Victim, nodes []*Node) (err error) {
+	for _, v := range victims {
+		err = cmp.Or(err, a.remove(v))
+	}
+	if err == nil {
+		_, err = a.fits()
+	}
+	if err == nil {
+		copy(nodes, a.nodes)
+	}
+	for _, v := range victims {
+		err = cmp.Or(err, a.add(v))
+	}
+	return err
 }
 
 // place looks for nodes for the members, for the first from one on.

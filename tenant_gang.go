@@ -1,5 +1,7 @@
 package preemption
 
+import "example.com/preemption/internal/reclaim"
+
 // What tenants add to a placement that was made without regard to queues.
 
 // withinLimits returns a plan without evictions, less the members that would break a limit.
@@ -8,15 +10,15 @@ func (q *gangQuery) withinLimits(p *gangPlan) (*gangPlan, error) {
 		return p, nil
 	}
 	t := q.tenancy()
-	defer t.clear()
+	defer t.plan.Clear()
 	for i, m := range q.gang.Members {
 		if p.nodes[i] == nil {
 			continue
 		}
 		t.request(+1, m)
-		if b := t.plan.limit(); b.found() {
-			reason := t.plan.describe(b)
-			p.refused(i, reason, Status{Code: Unschedulable, Reasons: []string{reason}})
+		if b := t.plan.OverLimit(); b.Found() {
+			reason := t.describe(b)
+			p.refused(i, reason, unschedulable(reason))
 			p.exact = p.exact && len(q.sorted.byKind()) == 1
 			t.request(-1, m)
 		}
@@ -37,15 +39,17 @@ func (q *gangQuery) withinLimits(p *gangPlan) (*gangPlan, error) {
 func (q *gangQuery) reclaimAt(placer Placer, best bool) (*gangPlan, error) {
 	t := q.tenancy()
 	t.request(+1, q.gang.Members...)
-	t.surveyLeaves(t.small)
+	t.survey()
 	q.reclaimable = func(v *Victim) bool {
 		p := v.Pods[0]
-		access := t.accessTo(q.cluster.pods.find(p.Namespace, p.Name))
-		return access == accessReclaim || access == accessOwn
+		queue, _ := t.plan.Tree().Find(p.Queue)
+		amounts := q.cluster.quotaOf(v.Pods...)
+		access := t.plan.Access(queue, t.plan.Tree().Governs(amounts), v.Priority < q.gang.Priority)
+		return access <= reclaim.Own || len(runningPart(v).Pods) == 0
 	}
 	at, err := q.place(placer, &gangView{q.cluster, q, q.domain.nodes, true})
 	q.reclaimable = nil
-	t.clear()
+	t.plan.Clear()
 	if err != nil {
 		return nil, err
 	}

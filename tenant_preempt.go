@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 )
 
@@ -15,6 +16,10 @@ type podArbiter struct {
 	fixed   *tenancy  // never searched with, so that workers may read it
 	workers sync.Pool // of *tenancy
 	limit   Status
+	goal    searchGoal
+
+	mu  sync.Mutex
+	cut []int // the nodes whose search was cut short without a plan
 }
 
 // newArbiter returns nil for a cluster without tenants.
@@ -22,229 +27,174 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	if !c.hasTenants() {
 		return nil
 	}
+	criteria := leadingCriteria(e.Orders)
 	begin := func() *tenancy {
 		t := e.newTenancy(ctx, c, preemptor.Priority, preemptor)
-		t.reordered = !slices.Equal(leadingCriteria(e.Orders), best.Default)
-		t.byCost = slices.Contains(leadingCriteria(e.Orders), best.Cost)
+		t.byCost = slices.Contains(criteria, best.Cost)
 		t.request(+1, preemptor)
-		t.surveyLeaves(t.small)
+		t.survey()
 		return t
 	}
-	a := &podArbiter{fixed: begin()}
+	a := &podArbiter{fixed: begin(), goal: searchGoal{steps: firstPlanSteps}}
 	a.workers.New = func() any { return begin() }
-	if b := a.fixed.plan.limit(); b.found() {
-		a.limit = Status{Code: Unschedulable, Reasons: []string{a.fixed.plan.describe(b)}}
+	a.limit = a.fixed.breachStatus(a.fixed.plan.OverLimit())
+	if e.Victims == VictimsBest {
+		a.goal = searchGoal{comparePlans(criteria), !slices.Equal(criteria, best.Default), bestPlanSteps}
 	}
 	return a
 }
 
 func (a *podArbiter) overLimit() Status { return a.limit }
 
+func (a *podArbiter) keeps(nominee *Pod) bool { return a.fixed.kept[nominee] }
+
 func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selection, error) {
 	t := a.workers.Get().(*tenancy)
-	var compare func(a, b score.Plan) int
-	steps := firstPlanSteps
-	if t.evaluator.Victims == VictimsBest {
-		compare, steps = t.comparePlans(), bestPlanSteps
+	s := t.searchNode(test, node, prepared, a.goal)
+	selection, err := Selection{Exact: !s.Cut && !t.narrowed()}, s.Err
+	if s.Found {
+		selection.Victims, selection.Violations = t.victimsOf(s.Best), int(s.Cost.Violations)
+	} else if err == nil {
+		selection.Status, err = s.refusal()
 	}
-	s := t.searchNode(test, node, prepared, compare, steps)
-	selection := Selection{Exact: !s.cut && !t.narrowed}
-	if s.found {
-		selection.Victims, selection.Violations = t.victimsOf(s.best), int(s.bestCost.Violations)
-	} else {
-		selection.Status = s.refusal(node)
+	if err = cmp.Or(err, t.Err()); err != nil {
+		return Selection{}, err
 	}
-	s.noteContext()
-	if s.err != nil {
-		return Selection{}, s.err
+	if s.Cut && !s.Found {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.cut = append(a.cut, node)
 	}
 	a.workers.Put(t)
 	return selection, nil
 }
 
-// comparePlans returns the order of plans for the evaluator's built-in Orders.
-func (t *tenancy) comparePlans() func(a, b score.Plan) int {
-	if !t.reordered {
+// comparePlans returns the order of plans for built-in Orders.
+func comparePlans(criteria []best.Criterion) func(a, b score.Plan) int {
+	if slices.Equal(criteria, best.Default) {
 		return score.Plan.Compare
 	}
-	criteria := leadingCriteria(t.evaluator.Orders)
 	return func(a, b score.Plan) int {
 		own := cmp.Compare(a.Own, b.Own)
 		if criteria[0] != best.Violations && own != 0 {
 			return own
 		}
 		for _, criterion := range criteria {
-			d := cmp.Compare(b.Start, a.Start)
+			d := compareBy(criterion, a, b)
 			switch criterion {
 			case best.Violations:
-				d = cmp.Or(cmp.Compare(a.Violations, b.Violations), own)
+				d = cmp.Or(d, own)
 			case best.Top:
-				d = cmp.Or(cmp.Compare(a.Top, b.Top), cmp.Compare(a.Ended, b.Ended))
-			case best.Sum:
-				d = cmp.Compare(a.Sum, b.Sum)
-			case best.Cost:
-				d = a.Cost.Compare(b.Cost)
-			case best.Pods:
-				d = cmp.Compare(a.Pods, b.Pods)
+				d = cmp.Or(d, cmp.Compare(a.Ended, b.Ended))
 			}
 			if d != 0 {
 				return d
 			}
 		}
-		return 0
+		return cmp.Compare(a.Waits, b.Waits)
 	}
 }
 
-func (a *podArbiter) orders() []Order {
-	return a.fixed.evaluator.tenantOrders(a.fixed.cluster, a.fixed.preemptor)
+func compareBy(criterion best.Criterion, a, b score.Plan) int {
+	switch criterion {
+	case best.Violations:
+		return cmp.Compare(a.Violations, b.Violations)
+	case best.Top:
+		return cmp.Compare(a.Top, b.Top)
+	case best.Sum:
+		return cmp.Compare(a.Sum, b.Sum)
+	case best.Cost:
+		return a.Cost.Compare(b.Cost)
+	case best.Pods:
+		return cmp.Compare(a.Pods, b.Pods)
+	}
+	return cmp.Compare(b.Start, a.Start)
 }
 
-// tenantOrders returns the evaluator's orders with those of tenants. Sparing the preemptor's own queue
-// comes first, or second after FewestViolations. The top priority is the highest of any pod, and
-// the number of groups that end follows it.
-func (e *Evaluator) tenantOrders(c *Cluster, preemptor *Pod) (list []Order) {
-	by := func(name string, criterion func(score.Plan) int64) Order {
-		return Order{name, func(x, y *Candidate) int {
-			return cmp.Compare(criterion(c.costOf(preemptor, x.Victims...)), criterion(c.costOf(preemptor, y.Victims...)))
-		}}
+func (a *podArbiter) orders() []Order { return a.fixed.orders() }
+
+// orders returns the evaluator's orders as they are with tenants. The built-in ones count running
+// pods alone. Sparing last resorts comes first, or second after FewestViolations. The top priority is
+// the highest of any pod, and the number of groups that end follows it. Waiting for fewer pods is last.
+func (t *tenancy) orders() (list []Order) {
+	costs := make(map[*Candidate]score.Plan)
+	costOf := func(k *Candidate) score.Plan {
+		if _, known := costs[k]; !known {
+			costs[k] = t.costOf(k.Victims...)
+		}
+		return costs[k]
 	}
-	for _, o := range e.orders() {
-		if o.same(LowestHighestPriority) {
-			list = append(list, by(o.Name, func(c score.Plan) int64 { return c.Top }), by("fewest groups ended", func(c score.Plan) int64 { return c.Ended }))
-		} else {
+	by := func(name string, compare func(a, b score.Plan) int) Order {
+		return Order{name, func(x, y *Candidate) int { return compare(costOf(x), costOf(y)) }}
+	}
+	for _, o := range t.evaluator.orders() {
+		builtin := leadingCriteria([]Order{o})
+		if len(builtin) == 0 || builtin[0] == best.Violations {
 			list = append(list, o)
+			continue
+		}
+		list = append(list, by(o.Name, func(a, b score.Plan) int { return compareBy(builtin[0], a, b) }))
+		if builtin[0] == best.Top {
+			list = append(list, by("fewest groups ended", func(a, b score.Plan) int { return cmp.Compare(a.Ended, b.Ended) }))
 		}
 	}
 	at := 0
 	if list[0].same(FewestViolations) {
 		at = 1
 	}
-	return slices.Insert(list, at, by("no victim in its own queue", func(c score.Plan) int64 { return c.Own }))
+	own := by("no victim in its own queue", func(a, b score.Plan) int { return cmp.Compare(a.Own, b.Own) })
+	waits := by("fewest pods to wait for", func(a, b score.Plan) int { return cmp.Compare(a.Waits, b.Waits) })
+	return append(slices.Insert(list, at, own), waits)
 }
 
 // legal reports whether evicting exactly the pods of these victims keeps rules 2 to 7.
 func (a *podArbiter) legal(victims []*Victim) bool {
 	t := a.workers.Get().(*tenancy)
 	defer a.workers.Put(t)
-	defer t.reset(nil)
-	c, left := t.cluster, make(map[int32]bool)
-	var list []*eviction
-	for _, p := range (&Candidate{Victims: victims}).Pods() {
-		id := c.pods.find(p.Namespace, p.Name)
-		if id < 0 || c.slotOf(id) == nil {
-			return false
-		}
-		left[id] = true
-		if c.unitOf[id] == nil {
-			list = t.appendPod(list, id)
-		} else {
-			list = t.appendUnit(list, c.unitOf[id])
-		}
-	}
-	for _, e := range list { // the end of a group comes before its single pods
-		if slices.ContainsFunc(e.pods, func(id int32) bool { return !left[id] }) {
-			continue
-		}
-		for _, id := range e.pods {
-			delete(left, id)
-		}
-		t.take(e)
-		if e.minimum().found() {
-			return false
-		}
-	}
-	return len(left) == 0 && !t.plan.borrowed().found() && !t.plan.unmet().found()
+	evictions, ok := t.evictionsFor(victims)
+	t.plan.Reset(evictions)
+	defer t.plan.Reset(nil)
+	return ok && !t.plan.Breach().Found()
 }
 
-// complete adds to a result who had borrowed, or the limit that no victims can meet.
+// complete adds to a result what only the queues know: who had borrowed, which nominees yield, and
+// why nothing helps.
 func (a *podArbiter) complete(r *Result) {
 	t := a.fixed
-	r.Borrowings = t.borrowings(r.Victims)
-	if b := t.plan.limit(); r.Outcome == OutcomeUnhelpful && r.Reason == "" && !t.costToFix(b, accessIfClaims).Reachable() {
-		r.Reason = t.plan.describe(b)
+	switch r.Outcome {
+	case OutcomePreempt, OutcomeFits:
+		r.Borrowings = t.borrowings(r.Victims)
+		r.ClearNominations = t.displaced(slices.DeleteFunc(r.ClearNominations, a.keeps), r.Victims)
+	case OutcomeUnhelpful:
+		r.Reason = cmp.Or(r.Reason, a.whyUnhelpful())
 	}
 }
 
-// borrowings lists the queues on the sides of foreign victims that were over in an asked resource.
-func (t *tenancy) borrowings(victims []*Victim) (list []Borrowing) {
-	seen := make(map[int]bool)
-	for _, p := range (&Candidate{Victims: victims}).Pods() {
-		leaf, _ := t.plan.before.Find(p.Queue)
-		reclaimed := t.plan.standing != critical && t.cluster.standingOf(p.Queue, p.Priority) == inQuota
-		for _, q := range t.plan.before.Side(leaf, t.plan.home) {
-			if seen[q] || p.Termination != NotTerminating || !reclaimed {
-				break
-			}
-			seen[q] = true
-			for r, resource := range t.plan.before.Resources() {
-				if t.plan.asked(r) && t.plan.before.OverGuarantee(q, r) > 0 {
-					list = append(list, Borrowing{t.plan.before.Name(q), resource, t.plan.before.Use(q, r), t.plan.before.Guarantee(q, r)})
-				}
-			}
+func (a *podArbiter) whyUnhelpful() string {
+	t := a.fixed
+	if b := t.plan.OverLimit(); !t.costToFix(b, reclaim.IfClaimed).Reachable() {
+		return t.describe(b)
+	}
+	if t.gaveUp() {
+		return reasonCutShort
+	}
+
+	// Preempt never searches a node whose bound rules it out, so such a node does not count.
+	bounds := t.newBounds(t.preemptor, sortFilters(t.evaluator.filters()).resources, nil, nil)
+	for _, node := range a.cut {
+		bounds.read(node)
+		if bounds.of(node).Reachable() {
+			return reasonCutShort
 		}
 	}
-	return list
+	return ""
 }
 
-// refusal says why a search on a node found no plan: what the filters miss, and the rules that
-// stood in the way.
-func (s *tenantSearch) refusal(node int) Status {
-	status := Status{Code: Unschedulable}
-	if s.err == nil {
-		var asIs Status
-		asIs, s.err = s.room.fits()
-		status.Filter, status.Reasons = asIs.Filter, slices.Clone(asIs.Reasons)
-	}
-	var breaches [ruleStay + 1]breach
-	breaches[s.obstacle.rule] = s.obstacle
-	if len(status.Reasons) > 0 {
-		for ref := range s.tenancy.cluster.engine.table.Ranks(node, 0) {
-			if b, p := s.protection(ref); b.found() && !breaches[b.rule].found() && s.inTheWay(p) {
-				breaches[b.rule] = b
-			}
-		}
-	}
-	for _, b := range breaches[ruleLimit:] {
-		if b.found() {
-			if s.tenancy.reasons[b] == "" {
-				s.tenancy.reasons[b] = s.tenancy.plan.describe(b)
-			}
-			status.Reasons = append(status.Reasons, s.tenancy.reasons[b])
-		}
-	}
-	if s.guarded != nil {
-		status.Reasons = append(status.Reasons, protectedStatus(s.guarded).Reasons...)
-	}
-	if s.cut {
-		status.Reasons = append(status.Reasons, "The search for victims ended early")
-	}
-	return status
-}
-
-// protection returns the rule by which a resident may not be evicted at all, and a pod of it.
-func (s *tenantSearch) protection(ref int32) (breach, *Pod) {
-	c, id, evictable := s.tenancy.cluster, ref, false
-	if ref < 0 {
-		u := c.engine.units[^ref]
-		id, evictable = u.members[0], len(s.tenancy.ofUnit[u]) > 0
-	}
-	q, _ := c.queueOf(id)
-	p, l := c.pods.at(id).pod, &s.tenancy.leaves[q]
-	switch access := s.tenancy.accessTo(id); {
-	case access == accessNone:
-		return l.barred, p
-	case evictable || ref >= 0 && s.tenancy.ofPod[id] != nil:
-		return breach{}, p
-	}
-	if c.standingOf(p.Queue, p.Priority) == inQuota {
-		q = s.tenancy.plan.home
-	}
-	return breach{rule: rulePriority, queue: q}, p
-}
-
-// inTheWay reports whether a pod holds some of what is missing, if that is known.
-func (s *tenantSearch) inTheWay(p *Pod) bool {
-	return len(s.lacks) == 0 || slices.ContainsFunc(s.lacks, func(l lack) bool { return l.of(p) > 0 })
+// gaveUp reports whether the survey has given up on a claim that victims could have earned.
+func (t *tenancy) gaveUp() bool {
+	return slices.ContainsFunc(t.plan.Forgone(), func(b reclaim.Breach) bool {
+		return t.costToFix(b, reclaim.IfClaimed).Reachable()
+	})
 }
 
 // preemptByBounds is preemptFast for a cluster with tenants, where priority bounds nothing. It
@@ -262,7 +212,7 @@ func (e *Evaluator) preemptByBounds(ctx context.Context, c *Cluster, preemptor *
 	}
 	r := f.withoutVictims()
 	if r == nil && !f.failed {
-		r = a.reclaim(f)
+		r = a.bestNode(f)
 	}
 	if f.stopped() {
 		return nil, false
@@ -272,16 +222,23 @@ func (e *Evaluator) preemptByBounds(ctx context.Context, c *Cluster, preemptor *
 	return r, true
 }
 
-// reclaim finds the best candidate.
-func (a *podArbiter) reclaim(f *fastSearch) *Result {
+// bestNode finds the best candidate. It searches only the nodes whose bound may beat the best so far.
+func (a *podArbiter) bestNode(f *fastSearch) *Result {
 	c, ties := f.cluster, len(f.Orders) > len(best.Default)
 	bounds := a.fixed.newBounds(f.preemptor, true, nil, nil)
 	var leaders []*Candidate
 	least := score.Unreachable
+	order := func(a, b score.Plan) int {
+		if ties { // further orders come before the number of pods to wait for
+			a.Waits, b.Waits = 0, 0
+		}
+		return a.Compare(b)
+	}
+	mayWin := func(bound score.Plan) bool { return order(bound, least) < 0 || ties && order(bound, least) == 0 }
 	for node := 0; node < len(c.slots) && !f.failed && bounds.unmetCost.Reachable(); node++ {
 		bounds.read(node)
-		bound := bounds.of(node, 1)
-		if d := bound.Compare(least); !bound.Reachable() || d > 0 || d == 0 && !ties {
+		bound := bounds.of(node)
+		if !bound.Reachable() || !mayWin(bound) {
 			continue
 		}
 		s := c.slots[node]
@@ -295,9 +252,9 @@ func (a *podArbiter) reclaim(f *fastSearch) *Result {
 		if k == nil {
 			continue
 		}
-		cost := c.costOf(f.preemptor, k.Victims...)
-		cost.Violations = int64(k.Violations)
-		if d := cost.Compare(least); d < 0 {
+		cost := a.fixed.costOf(k.Victims...)
+		cost.Violations, cost.Cost = int64(k.Violations), score.Total{}
+		if d := order(cost, least); d < 0 {
 			leaders, least = append(leaders[:0], k), cost
 			bounds.beat(cost)
 		} else if d == 0 {
@@ -311,16 +268,6 @@ func (a *podArbiter) reclaim(f *fastSearch) *Result {
 	} else if err != nil || f.idle {
 		f.fail(err)
 	}
-	r.Exact = f.Victims == VictimsBest && !f.inexact && !a.fixed.narrowed
+	r.Exact = f.Victims == VictimsBest && !f.inexact && !a.fixed.narrowed()
 	return &r
-}
-
-// overLimit reports whether a pod would take a queue over its limit.
-func (e *Evaluator) overLimit(ctx context.Context, c *Cluster, p *Pod) bool {
-	if len(c.queues.list) == 0 {
-		return false
-	}
-	t := e.newTenancy(ctx, c, p.Priority, p)
-	t.request(+1, p)
-	return t.plan.limit().found()
 }

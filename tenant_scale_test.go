@@ -30,7 +30,7 @@ func TestGangGetsTheBestRack(t *testing.T) {
 			if r.Outcome != OutcomePreempt {
 				return score.Unreachable
 			}
-			return c.costOf(g.Members[0], r.Victims...)
+			return new(Evaluator).newTenancy(t.Context(), c, g.Priority, g.Members...).costOf(r.Victims...)
 		}
 		var each []score.Plan
 		for rack := range racks {

@@ -13,7 +13,7 @@ type Settings struct {
 	Evaluator preemption.Evaluator
 	Release   preemption.Release
 	Groups    *preemption.Groups
-	Most      int // potential victims of a node up to which all sets of them are tried
+	Most      int // potential victims, of a node or with tenants of the cluster, up to which all sets are tried
 }
 
 // CheckResult checks a decision for a single pod against definitions alone, with
@@ -29,8 +29,12 @@ type Settings struct {
 // If the view is a cluster with queues or elastic groups, the check is that of [CheckGang] for a
 // gang of one.
 func CheckResult(view preemption.View, budgets []*preemption.PodDisruptionBudget, preemptor *preemption.Pod, result *preemption.Result, s Settings) error {
-	if c, ok := view.(*preemption.Cluster); ok && hasTenants(c) {
-		return checkTenantResult(c, preemptor, result, s)
+	var groups groupRules
+	if c, ok := view.(*preemption.Cluster); ok {
+		groups = groupRulesOf(c.State())
+		if groups.hasTenants {
+			return checkTenantResult(c, preemptor, result, s)
+		}
 	}
 	e, filters := &s.Evaluator, s.Evaluator.Filters
 	if filters == nil {
@@ -40,7 +44,7 @@ func CheckResult(view preemption.View, budgets []*preemption.PodDisruptionBudget
 	if err != nil || prepared == nil || len(e.Extenders) > 0 || result.Outcome == preemption.OutcomeIneligible || result.Outcome == preemption.OutcomeWaiting {
 		return err
 	}
-	c := &check{s, view, budgets, preemptor, prepared, nil}
+	c := &check{s, view, budgets, preemptor, filters, prepared, groups, nil}
 	declared, ok := prepared.(interface{ Monotone() bool })
 	monotone, best, respected := ok && declared.Monotone(), e.Victims == preemption.VictimsBest, e.Budgets == preemption.BudgetsRespected
 	refused := func(k *preemption.Candidate) bool {
@@ -89,7 +93,9 @@ type check struct {
 	view      preemption.View
 	budgets   []*preemption.PodDisruptionBudget
 	preemptor *preemption.Pod
+	filters   []preemption.Filter
 	prepared  preemption.Prepared
+	rules     groupRules
 	wrong     []error
 }
 
@@ -101,17 +107,44 @@ func (c *check) must(ok bool, format string, args ...any) {
 
 // ask asks a fresh dry run with the victims gone, beside nominated pods and alone.
 func (c *check) ask(n *preemption.Node, gone []*preemption.Victim) (status preemption.Status) {
-	run, err := c.prepared.Begin(n)
+	prepared, err := c.prepared, error(nil)
+
+	// A spread's dry run subtracts pods that it never counted. Only the reprieve keeps that quirk.
+	if own := c.preemptor.Constraints; c.Evaluator.Victims == preemption.VictimsBest && own != nil && len(own.TopologySpread) > 0 {
+		prepared, err = preemption.All(c.filters...).Prepare(c.preemptor, without(c.view, gone))
+		gone = nil
+	}
+	var run preemption.DryRun
+	if err == nil && prepared == nil {
+		return status
+	} else if err == nil {
+		run, err = prepared.Begin(n)
+	}
 	for _, v := range gone {
 		for i := 0; i < len(v.Pods) && err == nil; i++ {
 			err = run.Remove(v.Pods[i], v.Nodes[i])
 		}
 	}
 	if err == nil {
-		status, err = preemption.FitsWithNominated(c.preemptor, n, run, c.view.NominatedTo(n.Name))
+		var nominated []*preemption.Pod
+		for _, p := range c.view.NominatedTo(n.Name) {
+			nominated = append(nominated, raised(p, c.rules.holdsAt(p)))
+		}
+		status, err = preemption.FitsWithNominated(c.preemptor, n, run, nominated)
 	}
 	c.must(err == nil, "node %s: %v", n.Name, err)
 	return status
+}
+
+// without returns the view once the victims are gone.
+func without(view preemption.View, gone []*preemption.Victim) preemption.View {
+	later := overlay{View: view, pods: map[*preemption.Node][]*preemption.Pod{}}
+	for _, v := range gone {
+		for i, n := range v.Nodes {
+			later.pods[n] = slices.DeleteFunc(slices.Clone(later.PodsOn(n)), func(p *preemption.Pod) bool { return p == v.Pods[i] })
+		}
+	}
+	return later
 }
 
 // needsAll reports whether no victim could be put back.
@@ -126,7 +159,8 @@ func (c *check) needsAll(k *preemption.Candidate) bool {
 func (c *check) potential(n *preemption.Node) []*preemption.Victim {
 	victims := slices.DeleteFunc(c.Release.Victims(n, c.view, c.Groups), func(v *preemption.Victim) bool {
 		spared := func(on *preemption.Node) bool { return !c.Evaluator.Eligible(c.preemptor, v, on) }
-		return !outranks(&c.Evaluator, c.preemptor.Priority, v) || c.Evaluator.Eligible != nil && slices.ContainsFunc(v.Nodes, spared)
+		return !outranks(&c.Evaluator, c.preemptor.Priority, v.Priority) || c.rules.isOwn(v, c.preemptor) ||
+			c.Evaluator.Eligible != nil && slices.ContainsFunc(v.Nodes, spared)
 	})
 	compare := c.Evaluator.Compare
 	if compare == nil {

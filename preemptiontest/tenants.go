@@ -17,7 +17,9 @@ import (
 //     all in one domain, and the rules on limits, minimums, priority and guarantees hold.
 //   - In a cluster with queues or elastic groups no victim can be spared, and the violations are
 //     counted exactly. Where PDBs are respected there are none.
-//   - If the result is Exact, the gang may preempt and the cluster runs at most s.Most pods, no
+//   - With queues, the nominations that it clears are those that yield, and free all the quota
+//     that it needs.
+//   - If the result is Exact, the gang may preempt and at most s.Most pods may be evicted, no
 //     plan is better, and there is none if it is unhelpful. That tries every set of victims and
 //     every placement. Plans rank as between tenants, with exact violations and
 //     [preemption.Pod.Cost]; Accept is not asked.
@@ -31,6 +33,7 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 	for i, a := range r.Assignments {
 		k.nodes[i] = a.Node
 	}
+	k.cleared = r.ClearNominations
 	mayPreempt := r.Gang.Policy == preemption.GangPreempts || r.Gang.Policy == preemption.GangPolicyUnset &&
 		!slices.ContainsFunc(r.Gang.Members, func(p *preemption.Pod) bool { return p.PreemptionPolicy == preemption.PreemptNever })
 	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && mayPreempt, s.Most)
@@ -44,7 +47,7 @@ func checkTenantResult(c *preemption.Cluster, p *preemption.Pod, r *preemption.R
 		return nil
 	}
 	g := &preemption.Gang{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Members: []*preemption.Pod{p}}
-	k := &planCheck{tenants: newTenants(c, e, g), nodes: []*preemption.Node{r.Node}, single: true}
+	k := &planCheck{tenants: newTenants(c, e, g), nodes: []*preemption.Node{r.Node}, single: true, cleared: r.ClearNominations}
 	k.orders = e.Orders
 	if len(e.Orders) == 0 {
 		k.orders = preemption.DefaultOrders()
@@ -55,9 +58,11 @@ func checkTenantResult(c *preemption.Cluster, p *preemption.Pod, r *preemption.R
 // A planCheck holds one plan against the definitions.
 type planCheck struct {
 	*tenants
-	nodes  []*preemption.Node // by member
-	single bool               // victims on other nodes are for quota alone
-	wrong  []error
+	nodes   []*preemption.Node // by member
+	single  bool               // victims on other nodes are for quota alone
+	cleared []*preemption.Pod  // nominations
+	yields  func(*preemption.Pod) bool
+	wrong   []error
 }
 
 func (k *planCheck) must(ok bool, format string, args ...any) {
@@ -74,25 +79,42 @@ func (k *planCheck) run(outcome preemption.Outcome, victims []*preemption.Victim
 	k.must(len(gone) == len(pods), "a pod is among the victims %v twice", pods)
 	k.must(len(pods) > 0 == (outcome == preemption.OutcomePreempt), "the outcome is %v, with victims %v", outcome, pods)
 	placed := k.placed(k.nodes)
+	k.yields = k.yielding()
 	if outcome != preemption.OutcomeUnhelpful {
 		rule := k.refusal(gone, k.nodes)
 		k.must(rule == "", "evicting %v breaks the rule: %s", pods, rule)
-		if rule == "" && hasTenants(k.cluster) {
+		if rule == "" && k.hasTenants {
+			k.checkCleared(gone, placed)
 			k.must(violations == k.violations(gone), "%d violations, want %d", violations, k.violations(gone))
 			k.checkSpared(gone)
 		}
 	}
-	if all := k.bound(); exact && len(all) <= most && len(k.wrong) == 0 {
+	if all := k.potential(); exact && len(all) <= most && len(k.wrong) == 0 {
 		k.checkBest(all, len(placed), k.cost(gone))
 	}
 	return errors.Join(k.wrong...)
 }
 
-func (k *planCheck) bound() (pods []*preemption.Pod) {
+// potential returns the pods that rule 4 lets the gang evict.
+func (k *planCheck) potential() (pods []*preemption.Pod) {
 	for _, u := range k.units {
-		pods = append(pods, u.Pods...)
+		pods = append(pods, slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool { return !k.mayGo(u, p) })...)
 	}
 	return pods
+}
+
+// checkCleared wants the plan legal with only the listed nominations cleared, and none listed that holds.
+func (k *planCheck) checkCleared(gone podSet, placed []*preemption.Pod) {
+	listed := func(p *preemption.Pod) bool {
+		same := func(o *preemption.Pod) bool { return o.Namespace == p.Namespace && o.Name == p.Name }
+		return p.Queue == k.home && slices.ContainsFunc(k.cleared, same)
+	}
+	rule := k.broken(gone, placed, listed)
+	k.must(rule == "", "clearing only the nominations of %v breaks the rule: %s", k.cleared, rule)
+	for _, p := range k.cleared {
+		gives := func(m *preemption.Pod) bool { return len(k.holding(m, []*preemption.Pod{p})) == 0 }
+		k.must(slices.ContainsFunc(placed, gives), "the nomination of %s is cleared, but it holds", p)
+	}
 }
 
 func (k *planCheck) placed(nodes []*preemption.Node) (members []*preemption.Pod) {
@@ -116,16 +138,23 @@ func (k *planCheck) refusal(gone podSet, nodes []*preemption.Node) string {
 	if rule := k.forbids(gone, k.placed(nodes)); rule != "" {
 		return rule
 	}
-	for i, n := range nodes {
-		if n != nil && !k.fits(gone, nodes[:i+1]) {
-			return "room"
-		}
+	if !k.allFit(gone, nodes) {
+		return "room"
 	}
 	return ""
 }
 
+func (k *planCheck) allFit(gone podSet, nodes []*preemption.Node) bool {
+	for i, n := range nodes {
+		if n != nil && !k.fits(gone, nodes[:i+1]) {
+			return false
+		}
+	}
+	return true
+}
+
 func (k *planCheck) forbids(gone podSet, placed []*preemption.Pod) string {
-	rule := k.broken(gone, placed)
+	rule := k.broken(gone, placed, k.yields)
 	if rule == "" && k.evaluator.Budgets == preemption.BudgetsRespected && k.violations(gone) > 0 {
 		return "PDBs are respected"
 	}
@@ -174,16 +203,17 @@ func (k *planCheck) fits(gone podSet, nodes []*preemption.Node) bool {
 func (k *planCheck) checkSpared(gone podSet) {
 	victims, _ := k.victims(gone)
 	for _, u := range victims {
-		choices := [][]*preemption.Pod{u.Pods, u.core()}
+		choices := [][]*preemption.Pod{u.Pods, k.core(u)}
 		for _, p := range u.Pods {
 			choices = append(choices, []*preemption.Pod{p})
 		}
-		for _, back := range choices {
+		for _, back := range slices.CompactFunc(choices, slices.Equal) {
 			fewer := maps.Clone(gone)
 			for _, p := range back {
 				delete(fewer, p)
 			}
-			k.must(len(back) == 0 || k.refusal(fewer, k.nodes) != "", "%v could be spared", back)
+			needed := len(back) == 0 || !k.allFit(fewer, k.nodes) || k.forbids(fewer, k.placed(k.nodes)) != ""
+			k.must(needed, "%v could be spared", back)
 		}
 	}
 }

@@ -2,14 +2,16 @@ package preemptiontest
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"math/big"
 	"slices"
+	"strings"
 
 	"example.com/preemption"
 )
 
-// The rules of docs/tenants.md, written down plainly. They recount everything for each question,
+// The rules of docs/tenants.md, written down plainly. They recount everything for each plan,
 // and share no code with the library's search.
 
 // tenants is a cluster and a gang that wants in.
@@ -22,27 +24,24 @@ type tenants struct {
 	orders    []preemption.Order // by which plans are compared
 	units     []unit
 	nominated []*preemption.Pod // but for the members
+	groupRules
+	evictable podSet // the running pods of the gang's queue that rule 4 lets it evict
 }
 
 // A unit is a pod or an atomic group. If it has a minimum it is elastic.
 type unit struct {
 	*preemption.Victim
 	minimum int
+	beside  []*preemption.Pod // of a single pod of an elastic group: all that the group loses
 }
 
 // A podSet is the victims of a plan.
 type podSet map[*preemption.Pod]bool
 
-func hasTenants(c *preemption.Cluster) bool {
-	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
-	state := c.State()
-	hasGroups := state.CustomGroups || !c.Release().Before(preemption.Release137)
-	return len(state.Queues) > 0 || hasGroups && slices.ContainsFunc(state.PodGroups, elastic)
-}
-
 func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Gang) *tenants {
 	state := c.State()
 	t := &tenants{cluster: c, evaluator: e, gang: g, home: g.Members[0].Queue, queues: map[string]*preemption.Queue{"": {}}}
+	t.groupRules, t.evictable = groupRulesOf(state), podSet{}
 	t.orders = slices.Insert(preemption.DefaultOrders(), 2, preemption.LowestCost)
 	for _, q := range state.Queues {
 		t.queues[q.Name] = q
@@ -66,11 +65,16 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 			t.nominated = append(t.nominated, p)
 		}
 	}
+	for _, u := range t.units {
+		for _, p := range running(u.Pods) {
+			t.evictable[p] = p.Queue == t.home && t.mayGo(u, p)
+		}
+	}
 	return t
 }
 
 func (t *tenants) isMember(p *preemption.Pod) bool {
-	return slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool { return m.String() == p.String() })
+	return slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool { return m.Namespace == p.Namespace && m.Name == p.Name })
 }
 
 // path lists a queue and its ancestors.
@@ -107,29 +111,80 @@ func anyRequests(pods []*preemption.Pod, resource string) bool {
 	return slices.ContainsFunc(pods, func(p *preemption.Pod) bool { return request(p, resource) > 0 })
 }
 
-func (t *tenants) use(queue, resource string, pods []*preemption.Pod) *big.Int {
-	sum := new(big.Int)
-	for _, p := range pods {
-		if slices.Contains(t.path(p.Queue), queue) {
-			sum.Add(sum, big.NewInt(request(p, resource)))
+// A use is what some pods request, by queue and resource. A queue's has its subtree's.
+type use map[[2]string]*big.Int
+
+func (t *tenants) useBy(pods ...[]*preemption.Pod) use {
+	sums, amount := use{}, new(big.Int)
+	add := func(queue, resource string, n int64) {
+		key := [2]string{queue, resource}
+		if sums[key] == nil {
+			sums[key] = new(big.Int)
+		}
+		sums[key].Add(sums[key], amount.SetInt64(n))
+	}
+	for _, p := range slices.Concat(pods...) {
+		for _, queue := range t.path(p.Queue) {
+			add(queue, preemption.PodCount, 1)
+			for resource, n := range p.Requests {
+				add(queue, resource, n)
+			}
 		}
 	}
-	return sum
+	return sums
 }
 
-func (t *tenants) over(queue string, pods []*preemption.Pod) func(resource string) bool {
-	return func(resource string) bool { return t.use(queue, resource, pods).Cmp(t.guarantee(queue, resource)) > 0 }
+// exceeds reports whether the uses together are more than an amount.
+func exceeds(amount *big.Int, queue, resource string, uses ...use) bool {
+	sum := new(big.Int)
+	for _, u := range uses {
+		if part := u[[2]string{queue, resource}]; part != nil {
+			sum.Add(sum, part)
+		}
+	}
+	return sum.Cmp(amount) > 0
+}
+
+func (t *tenants) over(queue string, uses ...use) func(resource string) bool {
+	return func(resource string) bool { return exceeds(t.guarantee(queue, resource), queue, resource, uses...) }
+}
+
+func isDevice(resource string) bool {
+	common := []string{preemption.CPU, preemption.Memory, "ephemeral-storage", preemption.PodCount}
+	return !slices.Contains(common, resource) && !strings.HasPrefix(resource, "hugepages-")
+}
+
+// names reports whether the guarantee of a queue, or of one below it, has a resource.
+func (t *tenants) names(queue, resource string) bool {
+	for name, q := range t.queues {
+		if _, stated := q.Guarantee[resource]; stated && slices.Contains(t.path(name), queue) {
+			return true
+		}
+	}
+	return false
+}
+
+// borrows reports whether, at some use, a queue is over in a resource by which the pods count.
+func (t *tenants) borrows(queue string, pods []*preemption.Pod, uses ...use) bool {
+	counted := t.governed(pods)
+	if slices.ContainsFunc(counted, func(r string) bool { return isDevice(r) && t.names(queue, r) }) {
+		counted = slices.DeleteFunc(counted, func(r string) bool { return !isDevice(r) && !t.names(queue, r) })
+	}
+	return slices.ContainsFunc(counted, t.over(queue, uses...))
 }
 
 func running(pods []*preemption.Pod) []*preemption.Pod {
 	return slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating })
 }
 
-// counted returns the pods that count as use without the victims.
-func (t *tenants) counted(gone podSet) []*preemption.Pod {
-	pods := slices.Clone(t.nominated)
+// left returns the running pods without the victims.
+func (t *tenants) left(gone podSet) (pods []*preemption.Pod) {
 	for _, u := range t.units {
-		pods = append(pods, slices.DeleteFunc(running(u.Pods), func(p *preemption.Pod) bool { return gone[p] })...)
+		for _, p := range u.Pods {
+			if p.Termination == preemption.NotTerminating && !gone[p] {
+				pods = append(pods, p)
+			}
+		}
 	}
 	return pods
 }
@@ -142,11 +197,12 @@ func (t *tenants) alone(p *preemption.Pod) *preemption.Victim {
 // left below its minimum.
 func (t *tenants) victims(gone podSet) (list []unit, ok bool) {
 	for _, u := range t.units {
+		if !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return gone[p] }) {
+			continue
+		}
 		lost := slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool { return !gone[p] })
 		stopped, kept := running(lost), len(running(u.Pods))-len(running(lost))
 		switch {
-		case len(lost) == 0:
-			continue
 		case u.minimum == 0 && len(lost) == len(u.Pods):
 			list = append(list, u)
 			continue
@@ -158,18 +214,18 @@ func (t *tenants) victims(gone podSet) (list []unit, ok bool) {
 				end.Priority = max(end.Priority, t.alone(p).Priority)
 				end.Nodes = append(end.Nodes, t.cluster.Node(p.NodeName))
 			}
-			list = append(list, unit{end, u.minimum})
+			list = append(list, unit{Victim: end, minimum: u.minimum})
 			lost = slices.DeleteFunc(lost, func(p *preemption.Pod) bool { return slices.Contains(stopped, p) })
 		}
 		for _, p := range lost {
-			list = append(list, unit{Victim: t.alone(p)})
+			list = append(list, unit{Victim: t.alone(p), beside: stopped})
 		}
 	}
 	return list, true
 }
 
 // core returns what rule 6 puts back of a victim.
-func (u unit) core() []*preemption.Pod {
+func (t *tenants) core(u unit) []*preemption.Pod {
 	pods := running(u.Pods)
 	if u.minimum == 0 {
 		return pods
@@ -177,15 +233,32 @@ func (u unit) core() []*preemption.Pod {
 	slices.SortFunc(pods, func(a, b *preemption.Pod) int {
 		return preemption.CompareImportance(preemption.NewPodVictim(b, nil), preemption.NewPodVictim(a, nil))
 	})
-	return pods[:min(u.minimum, len(pods))]
+	var core []*preemption.Pod
+	for i, p := range pods {
+		if with := append(slices.Clip(core), p); i < u.minimum || len(t.governed(with)) > len(t.governed(core)) {
+			core = with
+		}
+	}
+	return core
+}
+
+// rank returns the priority that protects a victim. With tenants a critical pod keeps its own.
+func (t *tenants) rank(v *preemption.Victim) int32 {
+	rank := v.Priority
+	for _, p := range v.Pods {
+		if t.hasTenants && p.Priority >= systemCritical {
+			rank = max(rank, p.Priority)
+		}
+	}
+	return rank
 }
 
 // systemCritical is the lowest priority of a critical pod.
 const systemCritical = 2_000_000_000
 
-// outranks reports whether priorities let a preemptor evict a victim.
-func outranks(e *preemption.Evaluator, priority int32, v *preemption.Victim) bool {
-	return v.Priority < priority || e.AnyPriority && v.Priority < systemCritical
+// outranks reports whether priorities let a preemptor evict a victim of that rank.
+func outranks(e *preemption.Evaluator, priority, rank int32) bool {
+	return rank < priority || e.AnyPriority && rank < systemCritical
 }
 
 // outside reports whether pods of that queue and priority are outside the quotas.
@@ -205,40 +278,90 @@ func (t *tenants) governed(pods []*preemption.Pod) (resources []string) {
 	return resources
 }
 
-// guaranteed reports whether a ByPriority preemptor has to spare some pods, given those that are left.
-func (t *tenants) guaranteed(pods, left, placed []*preemption.Pod) bool {
-	held := t.governed(pods)
-	if asked := slices.DeleteFunc(slices.Clone(held), func(r string) bool { return !anyRequests(placed, r) }); len(asked) > 0 {
-		held = asked
+// needsClaim reports whether rules 5 and 7 apply to the gang.
+func (t *tenants) needsClaim() bool {
+	return !t.outside(t.home, t.gang.Priority) && !t.evaluator.AnyClaim
+}
+
+// guaranteed is rule 6: it reports whether some pods of another queue, which hold something governed,
+// have to be spared beside the running pods that are left.
+func (t *tenants) guaranteed(pods []*preemption.Pod, left use, placed []*preemption.Pod) bool {
+	asked := slices.DeleteFunc(t.governed(pods), func(r string) bool { return !anyRequests(placed, r) })
+	if len(asked) == 0 && t.queues[t.home].ByPriority {
+		asked = t.governed(pods)
 	}
-	bound := slices.DeleteFunc(slices.Clone(left), func(p *preemption.Pod) bool { return p.NodeName == "" })
-	return len(held) > 0 && slices.ContainsFunc(t.side(pods[0].Queue, t.home), func(queue string) bool {
-		return !slices.ContainsFunc(held, t.over(queue, slices.Concat(bound, pods)))
+	back := t.useBy(pods)
+	return slices.ContainsFunc(t.side(pods[0].Queue, t.home), func(queue string) bool {
+		return !t.borrows(queue, pods, left, back) || !slices.ContainsFunc(asked, t.over(queue, left, back))
 	})
+}
+
+// staying is rule 7: it returns a test for the pods of the own queue that these members have to spare.
+func (t *tenants) staying(members []*preemption.Pod) func(pods ...*preemption.Pod) bool {
+	holds := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool { return t.holdsAt(p) < t.gang.Priority })
+	if !t.needsClaim() || !t.borrows(t.home, members, t.useBy(t.left(t.evictable), holds, members)) {
+		return func(...*preemption.Pod) bool { return false }
+	}
+	before := t.useBy(t.left(nil))
+	return func(pods ...*preemption.Pod) bool {
+		return len(t.governed(pods)) > 0 && !t.borrows(t.home, pods, before)
+	}
+}
+
+// yielding returns a test for the nominees of the own queue that give up their room and their quota.
+func (t *tenants) yielding() func(*preemption.Pod) bool {
+	stays := t.staying(t.gang.Members)
+	return func(p *preemption.Pod) bool { return p.Queue == t.home && t.holdsAt(p) < t.gang.Priority && !stays(p) }
 }
 
 // holding returns the nominated pods that keep their place against a member.
-func (t *tenants) holding(m *preemption.Pod, nominated []*preemption.Pod) []*preemption.Pod {
-	return slices.DeleteFunc(slices.Clone(nominated), func(p *preemption.Pod) bool {
-		alone := []*preemption.Pod{p}
-		borrows := t.queues[t.home].ByPriority && !t.guaranteed(alone, t.counted(nil), []*preemption.Pod{m})
-		return p.Priority < m.Priority && (p.Queue == t.home || t.outside(p.Queue, p.Priority) || m.Priority >= systemCritical || borrows)
-	})
+func (t *tenants) holding(m *preemption.Pod, nominated []*preemption.Pod) (held []*preemption.Pod) {
+	if !t.apply {
+		return nominated
+	}
+	for _, p := range nominated {
+		alone, yields := []*preemption.Pod{p}, t.holdsAt(p) < t.gang.Priority
+		switch {
+		case p.Queue == t.home:
+			yields = t.yielding()(p)
+		case t.outside(p.Queue, t.holdsAt(p)) || t.gang.Priority >= systemCritical:
+		case !t.queues[t.home].ByPriority:
+			yields = false
+		case len(t.governed(alone)) > 0:
+			yields = yields && !t.guaranteed(alone, t.useBy(t.left(nil)), []*preemption.Pod{m})
+		}
+		if !yields {
+			held = append(held, raised(p, m.Priority))
+		}
+	}
+	return held
 }
 
+// mayGo is rule 4 for one pod of a unit.
+func (t *tenants) mayGo(u unit, p *preemption.Pod) bool {
+	if u.minimum > 0 {
+		u = unit{Victim: t.alone(p)}
+	}
+	return t.permits(u)
+}
+
+// permits is rule 4.
 func (t *tenants) permits(u unit) bool {
 	if u.minimum > 0 {
-		return !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return !t.permits(unit{Victim: t.alone(p)}) })
+		return !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return !t.mayGo(u, p) })
 	}
-	queue, eligible := u.Pods[0].Queue, t.evaluator.Eligible
-	reclaimed := queue != t.home && !t.outside(queue, u.Priority) && !t.outside(t.home, t.gang.Priority)
-	return (reclaimed || outranks(t.evaluator, t.gang.Priority, u.Victim)) &&
+	queue, rank, eligible := u.Pods[0].Queue, t.rank(u.Victim), t.evaluator.Eligible
+	reclaimed := queue != t.home && !t.outside(queue, rank) && !t.outside(t.home, t.gang.Priority)
+	spared := func(n *preemption.Node) bool { return eligible != nil && !eligible(t.gang.Members[0], u.Victim, n) }
+	return (reclaimed || outranks(t.evaluator, t.gang.Priority, rank)) &&
 		!slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return p.Queue != queue }) &&
-		!slices.ContainsFunc(u.Nodes, func(n *preemption.Node) bool { return eligible != nil && !eligible(t.gang.Members[0], u.Victim, n) })
+		!slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool { return t.isOwn(u.Victim, m) }) &&
+		!slices.ContainsFunc(u.Nodes, spared)
 }
 
-// broken names the first of rules 2 to 7 that a plan breaks, "" if none.
-func (t *tenants) broken(gone podSet, placed []*preemption.Pod) string {
+// broken names the first of rules 2 to 7 that a plan breaks, "" if none. The nominees that yield give
+// up their quota.
+func (t *tenants) broken(gone podSet, placed []*preemption.Pod, yields func(*preemption.Pod) bool) string {
 	victims, ok := t.victims(gone)
 	if !ok {
 		return "minimum"
@@ -246,49 +369,50 @@ func (t *tenants) broken(gone podSet, placed []*preemption.Pod) string {
 	if slices.ContainsFunc(victims, func(u unit) bool { return !t.permits(u) }) {
 		return "priority"
 	}
-	left := t.counted(gone)
-	after := slices.Concat(left, placed)
+	if len(t.queues) == 1 {
+		return ""
+	}
+	own := slices.DeleteFunc(running(slices.Collect(maps.Keys(gone))), func(p *preemption.Pod) bool { return p.Queue != t.home })
+	left := t.useBy(t.left(gone))
+	after := []use{left, t.useBy(placed, slices.DeleteFunc(slices.Clone(t.nominated), yields))}
+	unearned := []use{left, t.useBy(placed, t.nominated, own)}
 	for _, queue := range t.path(t.home) {
 		for resource, limit := range t.queues[queue].Limit {
-			if anyRequests(placed, resource) && t.use(queue, resource, after).Cmp(big.NewInt(limit)) > 0 {
+			if anyRequests(placed, resource) && exceeds(big.NewInt(limit), queue, resource, after...) {
 				return "limit"
 			}
 		}
 	}
-	asked := t.governed(placed)
+	stays := t.staying(placed)
 	for _, u := range victims {
-		core := u.core()
-		if len(core) == 0 || t.outside(core[0].Queue, u.Priority) || t.outside("", t.gang.Priority) {
+		core := t.core(u)
+		if len(core) == 0 || t.outside(core[0].Queue, t.rank(u.Victim)) || t.outside("", t.gang.Priority) {
 			continue
 		}
-		there := core[0].Queue
-		if t.queues[t.home].ByPriority {
-			if t.guaranteed(core, left, placed) {
-				return "borrowed"
-			}
-			continue
-		}
-		if there == t.home {
-			is, was := t.over(t.home, after), t.over(t.home, t.counted(nil))
-			if slices.ContainsFunc(asked, func(r string) bool { return is(r) && !was(r) }) {
+		if core[0].Queue == t.home {
+			if stays(core...) {
 				return "stay"
 			}
 			continue
 		}
-		if ours := t.side(t.home, there); len(asked) == 0 || slices.ContainsFunc(asked, t.over(ours[len(ours)-1], after)) {
-			return "claim"
-		}
-		for _, queue := range t.side(there, t.home) {
-			over := t.over(queue, slices.Concat(left, core))
-			if !slices.ContainsFunc(asked, func(r string) bool { return anyRequests(core, r) && over(r) }) {
-				return "borrowed"
+		ours := t.side(t.home, core[0].Queue)
+		branch, bare := ours[len(ours)-1], len(t.governed(core)) == 0
+		notLower := func(p *preemption.Pod) bool { return t.rank(t.alone(p)) >= t.gang.Priority }
+		lower := t.rank(u.Victim) < t.gang.Priority && !slices.ContainsFunc(u.beside, notLower)
+		if t.needsClaim() {
+			earned := t.borrows(branch, placed, unearned...)
+			if len(t.governed(placed)) == 0 || t.borrows(branch, placed, after...) || earned && (bare || !lower) {
+				return "claim"
 			}
+		}
+		if bare && !lower && !t.queues[t.home].ByPriority || !bare && t.guaranteed(core, left, placed) {
+			return "borrowed"
 		}
 	}
 	return ""
 }
 
-// violations counts the pods of a legal plan that violate a PDB.
+// violations counts the running pods of a legal plan that violate a PDB.
 func (t *tenants) violations(gone podSet) int {
 	units, _ := t.victims(gone)
 	var victims []*preemption.Victim
@@ -300,8 +424,14 @@ func (t *tenants) violations(gone podSet) int {
 		compare = preemption.CompareImportance
 	}
 	slices.SortFunc(victims, func(a, b *preemption.Victim) int {
-		return cmp.Or(compare(b, a), cmp.Compare(a.Pods[0].UID, b.Pods[0].UID))
+		x, y := a.Pods[0], b.Pods[0]
+		return cmp.Or(compare(b, a), cmp.Compare(x.UID, y.UID), cmp.Compare(x.String(), y.String()))
 	})
+	for i, v := range victims {
+		part := *v
+		part.Pods = running(v.Pods)
+		victims[i] = &part
+	}
 	return t.cluster.Release().CountViolations(victims, t.cluster.DisruptionBudgets())
 }
 
@@ -311,12 +441,19 @@ func (t *tenants) cost(gone podSet) []int64 {
 		return nil
 	}
 	own, top, ended, sum, start := int64(0), int64(math.MinInt64), int64(0), int64(0), int64(math.MaxInt64)
-	cost := new(big.Int)
-	for p := range gone {
+	cost, before := new(big.Int), t.useBy(t.left(nil))
+	stopped := running(slices.Collect(maps.Keys(gone))) // waiting for the others costs nothing
+	for _, p := range stopped {
+		devices := slices.DeleteFunc(t.governed([]*preemption.Pod{p}), func(r string) bool {
+			return !isDevice(r) || !anyRequests(t.gang.Members, r)
+		})
+		if len(devices) > 0 && !slices.ContainsFunc(devices, t.over(p.Queue, before)) {
+			own = 1
+		}
 		top, sum = max(top, int64(p.Priority)), sum+int64(p.Priority)+1<<31
 		cost.Add(cost, big.NewInt(p.Cost))
 	}
-	for p := range gone {
+	for _, p := range stopped {
 		if int64(p.Priority) == top && !p.Start.IsZero() {
 			start = min(start, p.Start.UnixNano())
 		}
@@ -326,7 +463,7 @@ func (t *tenants) cost(gone podSet) []int64 {
 		if u.minimum > 0 && len(u.Pods) > u.minimum {
 			ended++
 		}
-		if queue := u.Pods[0].Queue; queue == t.home || t.outside(queue, u.Priority) {
+		if queue := u.Pods[0].Queue; len(running(u.Pods)) > 0 && (queue == t.home || t.outside(queue, t.rank(u.Victim))) {
 			own = 1
 		}
 	}
@@ -336,13 +473,14 @@ func (t *tenants) cost(gone podSet) []int64 {
 		preemption.LowestHighestPriority.Name: {top, ended},
 		preemption.LowestCost.Name:            {high.Int64(), low.Int64()},
 		preemption.LowestPrioritySum.Name:     {sum},
-		preemption.FewestPods.Name:            {int64(len(gone))},
+		preemption.FewestPods.Name:            {int64(len(stopped))},
 		preemption.LatestStart.Name:           {-start},
 	}
 	var list []int64
 	for _, o := range t.orders {
 		list = append(list, criteria[o.Name]...)
 	}
+	list = append(list, int64(len(gone)-len(stopped)))
 	if t.orders[0].Name == preemption.FewestViolations.Name {
 		return slices.Insert(list, 1, own)
 	}

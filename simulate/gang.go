@@ -96,6 +96,9 @@ func (s *Simulation) tryGang(t *task) error {
 	}
 	switch r.Outcome {
 	case preemption.OutcomeFits:
+		if err := s.disclaimAll(r.ClearNominations); err != nil {
+			return err
+		}
 		return s.bindGang(t, r)
 	case preemption.OutcomePreempt:
 		return s.preemptFor(t, r)

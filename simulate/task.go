@@ -180,6 +180,9 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 		if err != nil {
 			return err
 		}
+		if err := s.disclaimAll(r.ClearNominations); err != nil {
+			return err
+		}
 		return s.bind(l, node.Name)
 	case preemption.OutcomePreempt:
 		return s.preempt(t, l, r)
@@ -247,5 +250,17 @@ func (s *Simulation) disclaim(l *life) error {
 	s.note(Event{Kind: Disclaims, Pod: l.pod, Node: l.node})
 	s.move(l, phasePending, "")
 	s.wake()
+	return nil
+}
+
+// disclaimAll clears the nominations whose quota a pod or a gang that fits takes.
+func (s *Simulation) disclaimAll(nominees []*preemption.Pod) error {
+	for _, p := range nominees {
+		if l := s.lives[nameOf(p)]; l != nil {
+			if err := s.disclaim(l); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
 }

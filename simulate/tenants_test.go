@@ -1,33 +1,46 @@
 package simulate
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 )
 
-// No victim evicts its preemptor at once. Here small pods borrow what is left over, which gives the
-// other queue a claim again and again.
+// No victim evicts its preemptor at once. Here a small pod of b reclaims from a large one of a, and is
+// displaced by a borrower of b. Small pods of a reclaim from that, and yield to the large one again.
 func TestLongerCyclesBetweenQueuesAreReported(t *testing.T) {
-	cpu := func(n int64) preemption.Resources { return preemption.Resources{preemption.CPU: n} }
-	c, err := preemption.NewCluster(preemption.ClusterState{
-		Queues: []*preemption.Queue{{Name: "a", Guarantee: cpu(3)}, {Name: "b", Guarantee: cpu(3)}},
-		Nodes:  []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 5, preemption.PodCount: 9}}},
-	})
+	gpus := func(n int64) preemption.Resources { return preemption.Resources{"gpu": n} }
+	node := func(name string, n int64) *preemption.Node {
+		return &preemption.Node{Name: name, Allocatable: preemption.Resources{"gpu": n, preemption.PodCount: 9}}
+	}
+	state := preemption.ClusterState{
+		Queues: []*preemption.Queue{
+			{Name: "a", Parent: "org", Guarantee: gpus(6)}, {Name: "b", Parent: "org", Guarantee: gpus(2)},
+			{Name: "c", Guarantee: gpus(4)}, {Name: "org"},
+		},
+		Nodes: []*preemption.Node{node("small", 4), node("large", 8)},
+		Pods: []*preemption.Pod{
+			{Queue: "b", Priority: 2, Requests: gpus(8), GracePeriod: 5 * time.Second},
+			{Queue: "a", Priority: 2, Requests: gpus(8), NodeName: "large"},
+			{Queue: "b", Priority: 0, Requests: gpus(2)},
+			{Queue: "a", Priority: 0, Requests: gpus(4), NodeName: "small", GracePeriod: 5 * time.Second},
+			{Queue: "c", Priority: 2, Requests: gpus(4)},
+			{Queue: "b", Priority: 1, Requests: gpus(4), GracePeriod: 5 * time.Second},
+			{Queue: "a", Priority: 1, Requests: gpus(4)},
+		},
+	}
+	for i, p := range state.Pods {
+		p.Name, p.GracePeriod = fmt.Sprint("p", i), cmp.Or(p.GracePeriod, 30*time.Second)
+		p.UID, p.Owner = p.Name, preemption.Owner{Kind: "ReplicaSet", Name: p.Name}
+	}
+	c, err := preemption.NewCluster(state)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := World{Cluster: c}
-	for i, p := range []*preemption.Pod{
-		{Queue: "a", Priority: 0, Requests: cpu(1)}, {Queue: "b", Priority: 1, Requests: cpu(1)},
-		{Queue: "a", Priority: 1, Requests: cpu(3)}, {Queue: "b", Priority: 2, Requests: cpu(3)},
-		{Queue: "a", Priority: 0, Requests: cpu(3)}, {Queue: "a", Priority: 1, Requests: cpu(3)},
-	} {
-		p.Name = fmt.Sprint("p", i)
-		p.UID, p.Owner = p.Name, preemption.Owner{Kind: "Job", Name: p.Name}
-		w.Pending = append(w.Pending, p)
-	}
 	r, err := Run(t.Context(), w)
 	if err != nil {
 		t.Fatal(err)

@@ -72,7 +72,7 @@ func (b *Bounds) Cost(missing []int64) (Cost, bool) {
 			b.starts = append(b.starts, x.Cost.Start)
 		}
 	}
-	c := Cost{int64(k) * b.least.Sum, int64(k) * b.least.Count, math.MinInt64}
+	c := Cost{Sum: int64(k) * b.least.Sum, Count: int64(k) * b.least.Count, Start: math.MinInt64}
 	if at := len(b.starts) - k; at >= 0 {
 		slices.Sort(b.starts)
 		c.Start = b.starts[at]

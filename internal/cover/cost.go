@@ -6,12 +6,14 @@ import (
 )
 
 // A Cost is what a set of items costs. The smaller sum is cheaper, of equal ones
-// the smaller count, and then the later start.
+// the smaller count, then the later start, and then the fewer waits.
 type Cost struct {
 	Sum   int64
 	Count int64
 	// Start is the earliest of the items' starts, math.MaxInt64 if none has one.
 	Start int64
+	// Waits only break ties between distributions: a [Solver] does not look at them.
+	Waits int64
 }
 
 // Nothing is the cost of no items.
@@ -19,7 +21,7 @@ var Nothing = Cost{Start: math.MaxInt64}
 
 // Plus returns the cost of two sets together.
 func (c Cost) Plus(o Cost) Cost {
-	return Cost{c.Sum + o.Sum, c.Count + o.Count, min(c.Start, o.Start)}
+	return Cost{c.Sum + o.Sum, c.Count + o.Count, min(c.Start, o.Start), c.Waits + o.Waits}
 }
 
 // Compare is negative if c is cheaper than o, zero if they cost the same.
@@ -30,7 +32,7 @@ func (c Cost) Compare(o Cost) int {
 	case c.Count != o.Count:
 		return cmp.Compare(c.Count, o.Count)
 	}
-	return cmp.Compare(o.Start, c.Start)
+	return cmp.Or(cmp.Compare(o.Start, c.Start), cmp.Compare(c.Waits, o.Waits))
 }
 
 // cheaper is Compare by sum and count alone.

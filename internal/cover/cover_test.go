@@ -193,7 +193,7 @@ func TestBounds(t *testing.T) {
 				starts = append(starts, x.Cost.Start)
 			}
 		}
-		want := Cost{int64(k) * sum, int64(k) * count, math.MinInt64}
+		want := Cost{Sum: int64(k) * sum, Count: int64(k) * count, Start: math.MinInt64}
 		if len(starts) >= k {
 			slices.Sort(starts)
 			want.Start = starts[len(starts)-k]

@@ -17,7 +17,7 @@ type Option struct {
 const MostMembers = math.MaxUint16 - 1
 
 // unreachable is dearer than any cost, with room for one to be added.
-var unreachable = Cost{math.MaxInt64 / 2, math.MaxInt64 / 2, math.MinInt64}
+var unreachable = Cost{Sum: math.MaxInt64 / 2, Count: math.MaxInt64 / 2, Start: math.MinInt64}
 
 // Distribute places n members on nodes so that they cost least together: it
 // returns which option each node takes, -1 for none, or false if the counts

@@ -51,8 +51,8 @@ func TestTree(t *testing.T) {
 		{train, serve, []int{train, research}}, {serve, train, []int{serve}},
 		{train, other, []int{train, research, org}}, {Implicit, train, []int{Implicit}},
 	} {
-		if side, branch := tree.Side(x.a, x.b), tree.Branch(x.a, x.b); !slices.Equal(side, x.side) || branch != x.side[len(x.side)-1] {
-			t.Errorf("%d against %d: side %v, branch %d; want %v", x.a, x.b, side, branch, x.side)
+		if side := tree.Side(x.a, x.b); !slices.Equal(side, x.side) {
+			t.Errorf("%d against %d: side %v, want %v", x.a, x.b, side, x.side)
 		}
 	}
 }

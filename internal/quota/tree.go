@@ -11,6 +11,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 )
 
 // A Queue is the input for one node of the tree.
@@ -38,8 +39,10 @@ type Tree struct {
 	byPriority []bool
 	resources  []string // that some guarantee or limit names, sorted
 	governed   []bool   // by resource
+	devices    []bool   // by resource
 	// By queue, then resource.
 	guarantees, limits []int64
+	named              []bool // by the queue's guarantee or one below it, also with zero
 }
 
 // New validates the queues and builds their tree. The error joins all that is wrong.
@@ -142,8 +145,9 @@ func (t *Tree) setAmounts(queues []Queue, childrenFirst []int) {
 	t.resources = slices.Sorted(maps.Keys(governed))
 	width := len(t.resources)
 	t.guarantees, t.limits = make([]int64, t.Len()*width), slices.Repeat([]int64{unlimited}, t.Len()*width)
+	t.named = make([]bool, t.Len()*width)
 	for r, name := range t.resources {
-		t.governed = append(t.governed, governed[name])
+		t.governed, t.devices = append(t.governed, governed[name]), append(t.devices, isDevice(name))
 		for _, q := range childrenFirst {
 			if q == Implicit {
 				continue
@@ -152,14 +156,21 @@ func (t *Tree) setAmounts(queues []Queue, childrenFirst []int) {
 				t.limits[q*width+r] = amount
 			}
 			if amount, stated := queues[q-1].Guarantee[name]; stated {
-				t.guarantees[q*width+r] = amount
+				t.guarantees[q*width+r], t.named[q*width+r] = amount, true
 			}
 			if parent := t.parents[q]; parent != None {
+				t.named[parent*width+r] = t.named[parent*width+r] || t.named[q*width+r]
 				sum := &t.guarantees[parent*width+r]
 				*sum += min(t.guarantees[q*width+r], math.MaxInt64-*sum)
 			}
 		}
 	}
+}
+
+// isDevice reports whether a resource is not one of those that every pod may request beside its GPUs.
+func isDevice(resource string) bool {
+	common := []string{"cpu", "memory", "ephemeral-storage", "pods"}
+	return !slices.Contains(common, resource) && !strings.HasPrefix(resource, "hugepages-")
 }
 
 // Len returns the number of queues, the implicit one included.
@@ -189,6 +200,52 @@ func (t *Tree) Resources() []string { return t.resources }
 // Governed reports whether some guarantee names the resource.
 func (t *Tree) Governed(r int) bool { return t.governed[r] }
 
+// Governs reports whether any of the amounts, by resource, is of a governed one.
+func (t *Tree) Governs(amounts []int64) bool {
+	for r, amount := range amounts {
+		if amount > 0 && t.governed[r] {
+			return true
+		}
+	}
+	return false
+}
+
+// GovernsAs reports whether the same resources are governed in another tree.
+func (t *Tree) GovernsAs(o *Tree) bool { return slices.Equal(t.governedNames(), o.governedNames()) }
+
+func (t *Tree) governedNames() (names []string) {
+	for r, name := range t.resources {
+		if t.governed[r] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Device reports whether a resource is any but cpu, memory, ephemeral storage, huge pages and pods.
+func (t *Tree) Device(r int) bool { return t.devices[r] }
+
+// Names reports whether a queue's guarantee, or one below it, has the resource, if only with zero.
+func (t *Tree) Names(q, r int) bool { return t.named[q*len(t.resources)+r] }
+
+// Counted reports whether pods that request these amounts count against a queue's guarantee of a
+// resource. If they request a device that the queue names, cpu and the like count only where it
+// names them too: another queue's guarantee of cpu does not make a GPU team a borrower.
+func (t *Tree) Counted(q int, amounts []int64, r int) bool {
+	if amounts[r] == 0 || !t.governed[r] {
+		return false
+	}
+	if t.devices[r] || t.Names(q, r) {
+		return true
+	}
+	for d, amount := range amounts {
+		if amount > 0 && t.devices[d] && t.Names(q, d) {
+			return false
+		}
+	}
+	return true
+}
+
 // Guarantee returns what a queue is guaranteed of a resource.
 func (t *Tree) Guarantee(q, r int) int64 { return t.guarantees[q*len(t.resources)+r] }
 
@@ -206,12 +263,4 @@ func (t *Tree) Side(a, b int) (side []int) {
 		side = append(side, q)
 	}
 	return side
-}
-
-// Branch returns the top of the side of a, which is a leaf other than b.
-func (t *Tree) Branch(a, b int) int {
-	for t.parents[a] != None && !t.Contains(t.parents[a], b) {
-		a = t.parents[a]
-	}
-	return a
 }

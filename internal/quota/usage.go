@@ -78,6 +78,15 @@ func (u Usage) Use(q, r int) int64 { return u.at(q, r).minus(0) }
 // OverGuarantee returns by how much a queue is over its guarantee; less than zero if it is under.
 func (u Usage) OverGuarantee(q, r int) int64 { return u.at(q, r).minus(u.Guarantee(q, r)) }
 
+// OverWithout is OverGuarantee without a part of the usage.
+func (u Usage) OverWithout(part Usage, q, r int) int64 {
+	rest, less := u.at(q, r), part.at(q, r)
+	var borrow uint64
+	rest.low, borrow = bits.Sub64(rest.low, less.low, 0)
+	rest.high -= less.high + borrow
+	return rest.minus(u.Guarantee(q, r))
+}
+
 // OverLimit returns by how much a queue is over its limit, zero if it is not.
 func (u Usage) OverLimit(q, r int) int64 {
 	limit := u.limits[q*len(u.resources)+r]

@@ -9,16 +9,20 @@ import (
 // equally many members, one without victims is the best; then the fields decide, in their order.
 type Plan struct {
 	Violations int64 // pods whose eviction violates a PDB
-	Own        int64 // 1 if a victim is in the preemptor's queue, or outside the quotas
+	Own        int64 // 1 if a victim is a last resort, as one in the preemptor's queue is
 	Top        int64 // the highest priority of a pod
 	Ended      int64 // elastic groups that end although they had surplus
 	Cost       Total // the caller's, where it counts
 	Sum, Pods  int64 // as in a Score
 	Start      int64 // the earliest among the pods of the top priority; later is better
+	Waits      int64 // terminating pods, which add to nothing else
 }
 
 // Free is the plan without victims.
 var Free = Plan{Top: math.MinInt64, Start: Never}
+
+// Waiting is what a terminating pod costs.
+var Waiting = Plan{Top: math.MinInt64, Start: Never, Waits: 1}
 
 // Unreachable is the bound where there is no plan. Adding to it does not overflow.
 var Unreachable = Plan{Violations: math.MaxInt64 / 2}
@@ -42,6 +46,7 @@ func (p Plan) Plus(o Plan) Plan {
 	p.Cost = p.Cost.Plus(o.Cost)
 	p.Sum += o.Sum
 	p.Pods += o.Pods
+	p.Waits += o.Waits
 	return p
 }
 
@@ -51,6 +56,7 @@ func (p Plan) AtLeast(o Plan) Plan {
 	both.Violations = max(p.Violations, o.Violations)
 	both.Sum = max(p.Sum, o.Sum)
 	both.Pods = max(p.Pods, o.Pods)
+	both.Waits = max(p.Waits, o.Waits)
 	both.Cost = p.Cost
 	if o.Cost.Compare(p.Cost) > 0 {
 		both.Cost = o.Cost
@@ -68,5 +74,6 @@ func (p Plan) Compare(o Plan) int {
 		p.Cost.Compare(o.Cost),
 		cmp.Compare(p.Sum, o.Sum),
 		cmp.Compare(p.Pods, o.Pods),
-		cmp.Compare(o.Start, p.Start))
+		cmp.Compare(o.Start, p.Start),
+		cmp.Compare(p.Waits, o.Waits))
 }

@@ -61,3 +61,13 @@ func CompareRates(cost, amount, otherCost, otherAmount int64) int {
 	b.high, b.low = bits.Mul64(uint64(otherCost), uint64(amount))
 	return a.Compare(b)
 }
+
+// Saturated adds and stops at the ends of int64. Sums of requests on a node fit, but not what is
+// missing of them beside a demand at the end of the range.
+func Saturated(a, b int64) int64 {
+	sum := a + b
+	if (sum < a) == (b < 0) {
+		return sum
+	}
+	return math.MaxInt64 ^ b>>63 // the end in the direction of b
+}

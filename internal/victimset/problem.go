@@ -41,6 +41,13 @@ type Problem struct {
 	Surplus []int64 // by elastic group: how many single pods it may lose
 }
 
+// AddCharges adds the charges of a unit, and returns their range.
+func (p *Problem) AddCharges(pdbs []int32) [2]int32 {
+	from := len(p.Charges)
+	p.Charges = append(p.Charges, pdbs...)
+	return [2]int32{int32(from), int32(len(p.Charges))}
+}
+
 // A Node is one that members may go to.
 type Node struct {
 	Free []int64 // negative where it is overcommitted

@@ -117,6 +117,9 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 	case "AnyPriority":
 		base.Eligible = preemption.EligibleIfAll()
 		settings = append(settings, preemption.Evaluator{Eligible: base.Eligible, AnyPriority: true})
+	case "AnyClaim":
+		base.Eligible = preemption.EligibleIfAll()
+		settings = append(settings, preemption.Evaluator{Eligible: base.Eligible, AnyClaim: true})
 	case "Parallelism":
 		base.Filters = append(world.ByPods(nil), preemption.NodeFilter("worker", func(*preemption.Pod, *preemption.Node) preemption.Status {
 			if !seen.Load() && !strings.Contains(string(debug.Stack()), "hasEffect(") {
@@ -128,7 +131,7 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 	}
 	for _, hook := range world.Hooks() {
 		var e preemption.Evaluator
-		if hook.Set(&e); field != "AnyPriority" && !reflect.ValueOf(e).FieldByName(field).IsZero() {
+		if hook.Set(&e); base.Eligible == nil && !reflect.ValueOf(e).FieldByName(field).IsZero() {
 			settings = append(settings, e)
 		}
 	}
@@ -141,6 +144,7 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 	}
 	for seed := range seeds {
 		w := world.New(world.Seeded(seed, 41))
+		w.Tenants = field == "AnyClaim"
 		c, err := preemption.NewCluster(w.State(w.GangRelease()))
 		if err != nil {
 			continue

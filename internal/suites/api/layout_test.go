@@ -40,11 +40,11 @@ func sources(t *testing.T) (files, tests []string) {
 var layers = []struct{ name, patterns string }{
 	{"model", "pod.go node.go selector.go constraints.go amount.go"},
 	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go status.go " +
-		"fit.go reprieve.go trace.go best.go policy.go eligibility.go candidate.go sampling.go queue.go tenant_rules.go"},
+		"fit.go reprieve.go trace.go best.go policy.go eligibility.go candidate.go sampling.go queue.go"},
 	{"state", "cluster*.go budgetindex.go"},
 	{"decision", "evaluator.go query.go extender.go result.go examination.go"},
 	{"engine", "engine*.go cluster_reads.go"},
-	{"gangs and tenants", "gang*.go placer.go tenant_[^r]*.go"},
+	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
 	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go deprecated.go"},
 }
 
@@ -85,7 +85,7 @@ func TestLayers(t *testing.T) {
 func TestNothingIsHidden(t *testing.T) {
 	size.FullOnly(t)
 	t.Chdir(root)
-	for _, folder := range []string{".", "internal/columnar", "internal/best", "internal/cover", "internal/victimset"} {
+	for _, folder := range []string{".", "internal/columnar", "internal/best", "internal/cover", "internal/victimset", "internal/reclaim"} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))
 		if err != nil {
 			t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/preemptiontest"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
@@ -260,7 +261,11 @@ func TestGangPolicyProperty(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		count := twin{ClusterState: s.state, preemptor: s.preemptor}.exactly(mostImportantFirst(r.Victims))
+		victims := mostImportantFirst(r.Victims)
+		if _, best := planner.(preemption.BestPlacement); best || e.Budgets == preemption.BudgetsRespected {
+			victims = fixture.Running(victims) // to the searches, waiting costs nothing
+		}
+		count := twin{ClusterState: s.state, preemptor: s.preemptor}.exactly(victims)
 		if r.Violations != count || count > 0 && e.Budgets == preemption.BudgetsRespected {
 			t.Fatalf("%v: %d violations, want %d", r.Victims, r.Violations, count)
 		}
@@ -288,7 +293,7 @@ func TestBestIsBestPlacementOfOne(t *testing.T) {
 		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
 		s.state.PodGroups, s.state.CompositePodGroups = nil, nil
 		for _, p := range s.state.Pods {
-			p.Group = ""
+			p.Group, p.Termination = "", preemption.NotTerminating // only to a gang does waiting cost nothing
 		}
 		c := newCluster(t, s.state)
 		e := &preemption.Evaluator{Victims: preemption.VictimsBest, Budgets: preemption.BudgetsExact}

@@ -43,6 +43,12 @@ func Hooks() []Hook {
 				return v.Pods[0].Labels["app"] != "z"
 			}
 		}},
+		{"AnyClaim", func(e *preemption.Evaluator) {
+			e.AnyClaim = true
+			e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+				return v.Pods[0].Labels["app"] != "z"
+			}
+		}},
 		{"Accept by number", func(e *preemption.Evaluator) { e.Accept = fewer }},
 		{"Accept by label", func(e *preemption.Evaluator) { e.Accept = steady }},
 		{"Compare reversed", func(e *preemption.Evaluator) {

@@ -1,0 +1,151 @@
+package reclaim
+
+// An Access says whether pods may be evicted, as far as their queue tells. The lower ones are tried
+// first.
+type Access uint8
+
+const (
+	Reclaimable Access = iota // it borrows and the preemptor has a claim, or the pod is terminating
+	Own                       // it is the preemptor's queue, or outside the quotas
+	IfClaimed                 // it borrows, but the claim takes victims in the preemptor's branch
+	Barred
+)
+
+// mostToEarn is up to how many victims a claim is worth earning, unless the members are themselves
+// half of the excess. A deep borrower would otherwise try to shed its whole excess on every node.
+const mostToEarn = 32
+
+// Survey finds the access to every leaf, for the members placed so far. A search begins with it:
+// evictions that it takes and releases do not change whose pods are in question. Pods has the
+// number of pods of each leaf.
+func (p *Plan) Survey(pods []int) {
+	byTerm, used := make([]Access, len(p.claims)), make([]bool, len(p.claims))
+	for term := range byTerm {
+		switch b := p.claim(term); {
+		case !b.Found():
+			byTerm[term] = Reclaimable
+		case p.fixable(b) && (b.Excess/2 <= p.requested[b.Resource] || p.victimsToFix(b, pods) <= mostToEarn):
+			byTerm[term] = IfClaimed
+		default:
+			byTerm[term] = Barred
+		}
+	}
+	for q := range p.leaves {
+		if !p.Reclaims(q) {
+			continue
+		}
+		within := p.within(q).Found()
+		for _, governed := range []bool{false, true} {
+			for _, lower := range []bool{false, true} {
+				access := &p.leaves[q].access[bit(governed)][bit(lower)]
+				if governed && within || !governed && !lower {
+					*access = Barred
+					continue
+				}
+				term := p.term(q, governed, lower)
+				*access, used[term] = byTerm[term], used[term] || pods[q] > 0
+			}
+		}
+	}
+	p.earnable, p.forgone = nil, nil
+	for term, access := range byTerm {
+		switch b := p.claim(term); {
+		case !used[term] || !p.fixable(b):
+		case access == IfClaimed:
+			p.earnable = append(p.earnable, b)
+		default:
+			p.forgone = append(p.forgone, b)
+		}
+	}
+}
+
+// fixable reports whether any victim could help with a claim that is not met.
+func (p *Plan) fixable(b Breach) bool { return b.Excess > 0 && !(b.Strict && b.Queue == p.Queue) }
+
+// victimsToFix estimates how many pods of average size fix a breach.
+func (p *Plan) victimsToFix(b Breach, pods []int) float64 {
+	below := 0
+	for q, n := range pods {
+		if p.use.Contains(b.Queue, q) {
+			below += n
+		}
+	}
+	return float64(b.Excess) / float64(p.use.Use(b.Queue, b.Resource)) * float64(below)
+}
+
+// Forgone returns the claims that the last survey gave up on. With any, legal plans may be left out.
+func (p *Plan) Forgone() []Breach { return p.forgone }
+
+// Earnable returns the claims that the access IfClaimed depends on.
+func (p *Plan) Earnable() []Breach { return p.earnable }
+
+// Reclaims reports whether guarantees protect the pods of a queue from the preemptor, and priority
+// does not.
+func (p *Plan) Reclaims(q int) bool {
+	return p.Standing == InQuota && q != p.Queue && !p.use.ByPriority(q) && !p.use.Inner(q)
+}
+
+// Access returns the access to the running pods of a leaf that hold something governed or not, and
+// have a lower priority than the preemptor or not.
+func (p *Plan) Access(q int, governed, lower bool) Access {
+	switch {
+	case p.Reclaims(q):
+		return p.leaves[q].access[bit(governed)][bit(lower)]
+	case q == p.Queue || p.use.ByPriority(q):
+		return Own
+	}
+	return Reclaimable // rule 6, if it holds, depends on what each pod requests
+}
+
+// AccessTo returns the access to an eviction.
+func (p *Plan) AccessTo(e *Eviction) Access {
+	switch {
+	case e.Leaving:
+		return Reclaimable
+	case e.Outside:
+		return Own
+	}
+	return p.Access(e.Queue, p.use.Governs(e.Unit), e.Lower)
+}
+
+// Rank orders evictions by their queues: last resorts come after other victims, and those that take a
+// claim to earn come last.
+func (p *Plan) Rank(e *Eviction) int { return 2*bit(p.AccessTo(e) >= IfClaimed) + int(e.Cost.Own) }
+
+// WhyBarred returns the rule behind an access that is Barred.
+func (p *Plan) WhyBarred(q int, governed, lower bool) Breach {
+	claim, within := p.claim(p.term(q, governed, lower)), p.within(q)
+	switch {
+	case claim.Found() && claim.Excess == 0:
+		return claim
+	case governed && within.Found():
+		return within
+	case !governed && !lower:
+		return Breach{Rule: Priority, Queue: q, Resource: NoResource}
+	}
+	return claim
+}
+
+// within returns the first queue on a leaf's side that is over in no asked resource, as a breach of
+// rule 6.
+func (p *Plan) within(leaf int) Breach {
+	for _, q := range p.leaf(leaf).side {
+		asked, over := NoResource, false
+		for r := range p.requested {
+			if p.Asked(r) {
+				asked, over = r, over || p.Excess(q, r) > 0
+			}
+		}
+		if !over {
+			return Breach{Rule: Borrowed, Queue: q, Resource: asked}
+		}
+	}
+	return Breach{}
+}
+
+func bit(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,68 @@
+package reclaim
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// greedy takes, in their order, the evictions that help and are admitted: first for room, then for
+// quota. It records the plan if that is enough. It passes over each list once, so a plan with a
+// thousand victims takes no steps.
+func (s *Search) greedy() {
+	defer s.adopt(slices.Clone(s.Plan.Evictions))
+	if _, possible := s.scarcest(score.Free); !possible {
+		return
+	}
+	for _, e := range s.twiceFirst(slices.Clone(s.Nearby), s.Plan.Unmet()) {
+		if !s.short() || s.stopped() {
+			break
+		}
+		if s.usable(e) && s.helps(e) {
+			s.add(e)
+		}
+	}
+	if s.short() {
+		return
+	}
+	for b := s.Plan.Unmet(); b.Found(); b = s.Plan.Unmet() {
+		if !s.fix(b) {
+			return
+		}
+	}
+	if s.passes() {
+		s.record()
+	}
+}
+
+// helps reports whether an eviction frees some of what is missing.
+func (s *Search) helps(e *Eviction) bool {
+	for lack, missing := range s.missing {
+		if missing > 0 && s.frees(e, lack) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// fix takes evictions until they have freed the excess of a breach, and reports whether they have.
+// The end of a group counts in full although it replaces single pods, so some may be left.
+func (s *Search) fix(b Breach) bool {
+	if b.Excess == 0 {
+		return false
+	}
+	left := b.Excess
+	for _, e := range s.Cluster.Pool(b.Queue) {
+		amount := s.Plan.Fixes(e, b)
+		if amount == 0 || !s.usable(e) {
+			continue
+		}
+		if left <= 0 || s.stopped() {
+			break
+		}
+		if _, ok := s.add(e); ok {
+			left -= amount
+		}
+	}
+	return left <= 0
+}

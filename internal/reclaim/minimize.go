@@ -1,0 +1,94 @@
+package reclaim
+
+import (
+	"cmp"
+	"slices"
+)
+
+// shrinkSteps bound the search for the single pods that do in place of a group's end. A reprieve
+// takes over from there.
+const shrinkSteps = 2_000
+
+// Minimize reprieves the victims of a legal plan, the least expendable first, until none can be:
+// sparing a foreign victim may lift the claim for which another one was evicted.
+func (s *Search) Minimize() {
+	for changed := true; changed; {
+		changed = false
+		list := s.unsettled()
+		s.Cluster.Sort(list)
+		s.spend(len(list))
+		for _, e := range slices.Backward(list) {
+			if s.stopped() {
+				return
+			}
+			s.spare(e)
+			spared := s.suffices() || e.Ends() && s.shrink(e.Group)
+			if !spared {
+				s.evict(e)
+			}
+			changed = changed || spared
+		}
+	}
+}
+
+// unsettled returns the evictions that no other member depends on.
+func (s *Search) unsettled() []*Eviction {
+	list := slices.Clone(s.Plan.Evictions)
+	if len(s.settled) == 0 {
+		return list
+	}
+	settled, groups := make(map[*Eviction]bool, len(s.settled)), make(map[*Group]bool)
+	for _, e := range s.settled {
+		settled[e], groups[e.Group] = true, true
+	}
+	return slices.DeleteFunc(list, func(e *Eviction) bool { return settled[e] || e.Ends() && groups[e.Group] })
+}
+
+// shrink looks for single pods of a group that do in place of its end, and takes them.
+func (s *Search) shrink(g *Group) bool {
+	if len(g.Singles) == 0 {
+		return false
+	}
+	excluded := make([]bool, len(g.Singles))
+	for i, e := range g.Singles {
+		excluded[i], e.excluded = e.excluded, false
+	}
+
+	// The filters may have needed the end for a pod on another node, so all singles are nearby.
+	singles := slices.Clone(g.Singles)
+	s.Cluster.Sort(singles)
+	sub := &Search{
+		Plan: s.Plan, Cluster: s.Cluster, Room: s.Room, Nearby: singles, Lacks: s.Lacks, Steps: shrinkSteps,
+		missing: s.missing, only: g,
+	}
+	sub.extend()
+	for i, e := range g.Singles {
+		e.excluded = excluded[i]
+	}
+	s.Steps -= shrinkSteps - sub.Steps
+	s.Err = cmp.Or(s.Err, sub.Err)
+	if sub.Found {
+		s.adopt(sub.Best)
+	}
+	return sub.Found || sub.Cut && s.shrinkByReprieve(singles)
+}
+
+// shrinkByReprieve is shrink for a group with too many sets of pods: it takes them all, and puts
+// back as many as it can, the most important first.
+func (s *Search) shrinkByReprieve(singles []*Eviction) bool {
+	before := slices.Clone(s.Plan.Evictions)
+	for _, e := range singles {
+		s.evict(e)
+	}
+	for _, e := range slices.Backward(singles) {
+		s.spare(e)
+		if s.stopped() || !s.suffices() {
+			s.evict(e)
+		}
+	}
+	if !s.Plan.Breach().Found() && s.suffices() {
+		return true
+	}
+	s.adopt(before)
+	return false
+}

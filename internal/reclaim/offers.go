@@ -1,0 +1,94 @@
+package reclaim
+
+import (
+	"cmp"
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// An Offer is an amount that one eviction frees, and its cost.
+type Offer struct {
+	Cost   score.Plan
+	Amount int64
+}
+
+// Offers give lower bounds on the cost of plans, so that few nodes and few branches are searched.
+type Offers []Offer
+
+// Enough reports whether all the offers together cover what is missing.
+func (list Offers) Enough(missing int64) bool {
+	for i := 0; i < len(list) && missing > 0; i++ {
+		missing -= list[i].Amount
+	}
+	return missing <= 0
+}
+
+// Least bounds the cost of any of the offers that cover what is missing: each criterion by itself,
+// and the start given that top. It reorders the list.
+func (list Offers) Least(missing int64) (cost score.Plan, possible bool) {
+	if !list.Enough(missing) {
+		return cost, false
+	}
+	list, missing = list.afterWaiting(missing)
+	if missing <= 0 {
+		return score.Free, true
+	}
+
+	// It takes as many as the largest need.
+	slices.SortFunc(list, func(a, b Offer) int { return cmp.Compare(b.Amount, a.Amount) })
+	n := 0
+	for left := missing; left > 0; n++ {
+		left -= list[n].Amount
+	}
+
+	// One of them is the offer that completes the cheapest, or a costlier one.
+	slices.SortFunc(list, func(a, b Offer) int {
+		return cmp.Or(cmp.Compare(a.Cost.Top, b.Cost.Top), cmp.Compare(b.Cost.Start, a.Cost.Start))
+	})
+	foreign := missing
+	for i, left := 0, missing; i < len(list); i++ {
+		if left > 0 {
+			cost.Top, cost.Start = list[i].Cost.Top, list[i].Cost.Start
+			left -= list[i].Amount
+		}
+		if list[i].Cost.Own == 0 && foreign > 0 {
+			foreign -= list[i].Amount
+		}
+	}
+	if foreign > 0 {
+		cost.Own = 1
+	}
+
+	slices.SortFunc(list, func(a, b Offer) int { return cmp.Compare(a.Cost.Sum, b.Cost.Sum) })
+	fewest := slices.MinFunc(list, func(a, b Offer) int { return cmp.Compare(a.Cost.Pods, b.Cost.Pods) }).Cost.Pods
+	for _, o := range list[:n-1] {
+		cost.Sum += o.Cost.Sum
+	}
+	cost.Sum += max(list[n-1].Cost.Sum, score.Weight(int32(cost.Top)))
+	cost.Pods = int64(n) * fewest
+
+	if slices.ContainsFunc(list, func(o Offer) bool { return o.Cost.Cost != score.Total{} }) {
+		slices.SortFunc(list, func(a, b Offer) int { return a.Cost.Cost.Compare(b.Cost.Cost) })
+		for _, o := range list[:n] {
+			cost.Cost = cost.Cost.Plus(o.Cost.Cost)
+		}
+	}
+	return cost, true
+}
+
+// afterWaiting takes the offers that cost nothing, and returns the others and what is still missing.
+func (list Offers) afterWaiting(missing int64) (Offers, int64) {
+	paid := 0
+	for i := range list {
+		if list[i].Cost.Top == score.Free.Top {
+			missing = score.Saturated(missing, -list[i].Amount)
+			continue
+		}
+		if i != paid {
+			list[i], list[paid] = list[paid], list[i]
+		}
+		paid++
+	}
+	return list[:paid], missing
+}

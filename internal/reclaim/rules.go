@@ -1,0 +1,348 @@
+package reclaim
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/score"
+)
+
+// A plan is legal if the seven rules hold in the state that it leads to. Rule 1, room, and rule 4,
+// priority, are the caller's: it answers the fit test, and offers only what may be evicted.
+//
+// A resource is governed if some guarantee names it, and asked if it is governed and a placed member
+// requests it. Pods borrow if their queue is over its guarantee in a resource by which they count
+// ([quota.Tree.Counted]).
+//
+// Nominated pods count towards limits and claims, but make nobody a victim. Terminating pods use no
+// quota, and waiting for one evicts nobody, so the rules here pass over them.
+
+// A Rule is one that a plan can break.
+type Rule uint8
+
+const (
+	Limit Rule = iota + 2
+	Minimum
+	Priority
+	Claim
+	Borrowed
+	Stay
+)
+
+// NoResource is that of a breach which is about none.
+const NoResource = -1
+
+// A Breach says which rule a plan breaks, and where. The zero value is none.
+type Breach struct {
+	Rule     Rule
+	Queue    int
+	Resource int
+	Excess   int64 // by how much the queue would be over; further victims below it may fix that
+	Strict   bool  // victims of the preemptor's own queue do not
+}
+
+// Found reports whether there is a breach.
+func (b Breach) Found() bool { return b.Rule != 0 }
+
+// Breach returns the first rule that the plan breaks.
+func (p *Plan) Breach() Breach {
+	for _, e := range p.Evictions {
+		if b := p.forbids(e); b.Found() {
+			return b
+		}
+	}
+	return p.Unmet()
+}
+
+// Unmet returns the first breach that further victims could fix: of a limit or a claim.
+func (p *Plan) Unmet() Breach {
+	if b := p.OverLimit(); b.Found() {
+		return b
+	}
+	for term, victims := range p.claims {
+		if victims == 0 {
+			continue
+		}
+		if b := p.claim(term); b.Found() {
+			return b
+		}
+	}
+	return Breach{}
+}
+
+// Fixes returns how much an eviction takes off the excess of a breach that is unmet.
+func (p *Plan) Fixes(e *Eviction, b Breach) int64 {
+	if b.Excess == 0 || b.Strict && e.Queue == p.Queue || !p.use.Contains(b.Queue, e.Queue) {
+		return 0
+	}
+	return e.Freed[b.Resource]
+}
+
+// Bars returns the rule that one more eviction would break for good: more victims only make the
+// breaches of rules 3, 6 and 7 worse.
+func (p *Plan) Bars(e *Eviction) Breach {
+	p.Take(e)
+	defer p.Release(e)
+	if b := p.forbids(e); b.Found() || len(e.Freed) == 0 || e.Queue == p.Queue {
+		return b
+	}
+	for _, q := range p.leaf(e.Queue).side {
+		for _, u := range p.units[q] {
+			if b := p.protects(q, u.amounts); b.Found() {
+				return b
+			}
+		}
+	}
+	return Breach{}
+}
+
+// Violates reports whether one more eviction would go beyond what a PDB allows.
+func (p *Plan) Violates(e *Eviction) bool {
+	violates := false
+	for _, pdb := range e.PDBs {
+		p.allowed[pdb]--
+		violates = violates || p.allowed[pdb] < 0
+	}
+	for _, pdb := range e.PDBs {
+		p.allowed[pdb]++
+	}
+	return violates
+}
+
+// forbids applies to one of the plan's evictions the rules that no further victim can satisfy.
+func (p *Plan) forbids(e *Eviction) Breach {
+	switch {
+	case e.Group != nil && e.Group.lost > e.Group.Surplus:
+		// Rule 3, minimum: pods below it would hold resources without doing any work.
+		return Breach{Rule: Minimum, Queue: e.Queue, Resource: NoResource}
+	case e.Leaving || e.Outside:
+		return Breach{}
+	case e.Queue == p.Queue:
+		return p.Stays(e.Unit, p.requested)
+	case p.needsClaim() && !p.use.Governs(p.requested):
+		return p.claim(p.term(e.Queue, true, true))
+	}
+	return p.borrowed(e)
+}
+
+// OverLimit is rule 2: the preemptor's queue and its ancestors are within their limits in every
+// resource that is requested. A limit that is exceeded in another one is not made worse.
+func (p *Plan) OverLimit() Breach {
+	for _, q := range p.path {
+		for r, amount := range p.requested {
+			if excess := p.use.OverLimit(q, r); amount > 0 && excess > 0 {
+				return Breach{Rule: Limit, Queue: q, Resource: r, Excess: excess}
+			}
+		}
+	}
+	return Breach{}
+}
+
+// Rule 5, claim: with a foreign victim something is asked, and the members do not borrow from their
+// branch. Otherwise their victim could reclaim in turn.
+//
+// Victims of the preemptor's own queue start again elsewhere, so a claim that rests on them is
+// weak: it serves only against a lower priority that holds something governed. Otherwise two large
+// pods each evict a small one of their own, and then each other. All other victims need the strict
+// claim, which counts the own victims as still there.
+
+// term numbers the claim that a foreign victim needs: two for each height, the strict one second.
+func (p *Plan) term(queue int, governed, lower bool) int {
+	term := 2 * p.leaf(queue).height
+	if !governed || !lower {
+		term++
+	}
+	return term
+}
+
+func (p *Plan) needsClaim() bool { return p.Standing == InQuota && !p.AnyClaim }
+
+func (p *Plan) claim(term int) Breach {
+	if !p.needsClaim() {
+		return Breach{}
+	}
+	height, strict := term/2, term%2 == 1
+	for _, r := range p.counted[height] {
+		if excess := p.claimExcess(height, r, strict); excess > 0 {
+			return Breach{Claim, p.path[height], r, excess, strict}
+		}
+	}
+	if len(p.counted[height]) == 0 {
+		return Breach{Rule: Claim, Queue: p.path[height], Resource: NoResource}
+	}
+	return Breach{}
+}
+
+func (p *Plan) claimExcess(height, r int, strict bool) int64 {
+	excess := p.use.OverGuarantee(p.path[height], r)
+	if strict {
+		return score.Saturated(excess, p.ownFreed[r])
+	}
+	return excess
+}
+
+// borrowed is rule 6: with the unit put back, it borrows from every queue on its side. So the last
+// unit may take its queue below the guarantee; otherwise one large job could keep what it borrowed
+// for ever. No guarantee covers a unit that holds nothing governed, so priority protects that.
+func (p *Plan) borrowed(e *Eviction) Breach {
+	governed := p.use.Governs(e.Unit)
+	outranked := e.Lower || governed
+	if e.single() { // the pods that a group loses are outranked together, or not at all
+		outranked = e.Group.bare == 0 || e.Group.notLower == 0
+	}
+	if !outranked && p.Standing == InQuota {
+		return Breach{Rule: Priority, Queue: e.Queue, Resource: NoResource}
+	}
+	if !governed {
+		return Breach{}
+	}
+	return p.protectsOn(p.leaf(e.Queue).side, e.Unit)
+}
+
+// lending is what rule 6 reads.
+type lending struct {
+	use, nominated quota.Usage
+	requested      []int64 // by the placed members
+	standing       Standing
+}
+
+// Borrows reports whether a ByPriority pod of the queue home, which requests so much, could evict a
+// nominee if that ran.
+func Borrows(use, nominated quota.Usage, home int, requested []int64, queue int, nominee []int64) bool {
+	l := lending{use, nominated, requested, ByPriority}
+	return !use.Governs(nominee) || !l.protectsOn(use.Side(queue, home), nominee).Found()
+}
+
+func (l *lending) protectsOn(side []int, unit []int64) Breach {
+	for _, q := range side {
+		if b := l.protects(q, unit); b.Found() {
+			return b
+		}
+	}
+	return Breach{}
+}
+
+// protects is rule 6 for one queue and a unit that holds something governed. With the unit put
+// back, the queue has to be over in a resource by which the unit counts, and in an asked one that
+// it holds. A ByPriority preemptor may ask for none of these; then the first condition decides.
+func (l *lending) protects(q int, unit []int64) Breach {
+	if l.standing == Critical {
+		return Breach{}
+	}
+	counted, asked := NoResource, NoResource
+	borrows, overInAsked := false, false
+	for r, held := range unit {
+		if held == 0 || !l.use.Governed(r) {
+			continue
+		}
+		over := l.Excess(q, r) > -held
+		if l.use.Counted(q, unit, r) {
+			counted, borrows = r, borrows || over
+		}
+		if l.requested[r] > 0 {
+			asked, overInAsked = r, overInAsked || over
+		}
+	}
+	switch {
+	case !borrows:
+		return Breach{Rule: Borrowed, Queue: q, Resource: counted}
+	case !overInAsked && (asked != NoResource || l.standing == InQuota):
+		return Breach{Rule: Borrowed, Queue: q, Resource: asked}
+	}
+	return Breach{}
+}
+
+// Excess returns by how much the running pods of a foreign queue are over its guarantee. If its
+// nominees counted, a pod that only waits for room would expose the guaranteed pods beside it.
+func (l *lending) Excess(q, r int) int64 { return l.use.OverWithout(l.nominated, q, r) }
+
+// Asked reports whether a resource is governed and a placed member requests it.
+func (l *lending) Asked(r int) bool { return l.requested[r] > 0 && l.use.Governed(r) }
+
+// WasOver reports whether the running pods of a queue were over its guarantee before the plan.
+func (p *Plan) WasOver(q, r int) bool { return p.before.OverWithout(p.nominated, q, r) > 0 }
+
+// Stays is rule 7: members that would borrow even without every pod of their queue that they may
+// evict spare the units that it holds within its guarantee. Otherwise a small pod reclaims, a large
+// one of its queue replaces it and borrows, and the other queue does the same, in a cycle.
+func (p *Plan) Stays(unit, members []int64) Breach {
+	if !p.needsClaim() || !p.use.Governs(unit) {
+		return Breach{}
+	}
+	for r := range unit {
+		if p.use.Counted(p.Queue, unit, r) && p.WasOver(p.Queue, r) {
+			return Breach{}
+		}
+	}
+	for r, amount := range members {
+		if p.use.Counted(p.Queue, members, r) && p.overFloor(r, amount) {
+			return Breach{Rule: Stay, Queue: p.Queue, Resource: r}
+		}
+	}
+	return Breach{}
+}
+
+// overFloor reports whether so much more would take the preemptor's queue over its guarantee, even
+// without all that it may evict there.
+func (p *Plan) overFloor(r int, amount int64) bool {
+	excess := score.Saturated(score.Saturated(p.before.OverGuarantee(p.Queue, r), -p.held[r]), amount)
+	if excess <= 0 {
+		return false
+	}
+	if p.evictable == nil {
+		p.evictable = p.Evictable()
+	}
+	return excess > p.evictable[r]
+}
+
+// LastResort reports whether a running pod of another leaf ranks like one of the preemptor's own: it
+// holds wanted devices, and its leaf has borrowed none of them. So GPUs are taken from a queue that
+// is over in GPUs before one that is only over in cpu.
+func (p *Plan) LastResort(q int, holds func(resource int) bool) bool {
+	within := false
+	for r, wanted := range p.Wanted {
+		if wanted == 0 || !p.use.Device(r) || !p.use.Governed(r) || !holds(r) {
+			continue
+		}
+		if p.WasOver(q, r) {
+			return false
+		}
+		within = true
+	}
+	return within
+}
+
+// HasLastResorts reports whether a leaf may have such pods, which spares a look at those of others.
+func (p *Plan) HasLastResorts(q int) bool {
+	for r, wanted := range p.Wanted {
+		if wanted > 0 && p.use.Device(r) && p.use.Governed(r) && !p.WasOver(q, r) {
+			return true
+		}
+	}
+	return false
+}
+
+// A Borrowing says that a queue was over its guarantee of a resource before the plan.
+type Borrowing struct {
+	Queue, Resource int
+	Use             int64 // by its running pods
+}
+
+// Borrowings lists the queues on the sides of some foreign leaves that were over in an asked resource.
+func (p *Plan) Borrowings(leaves []int) (list []Borrowing) {
+	var seen []int
+	for _, leaf := range leaves {
+		for _, q := range p.use.Side(leaf, p.Queue) {
+			if slices.Contains(seen, q) {
+				break
+			}
+			seen = append(seen, q)
+			for r := range p.requested {
+				if excess := p.before.OverWithout(p.nominated, q, r); p.Asked(r) && excess > 0 {
+					list = append(list, Borrowing{q, r, score.Saturated(p.use.Guarantee(q, r), excess)})
+				}
+			}
+		}
+	}
+	return list
+}

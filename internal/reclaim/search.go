@@ -1,0 +1,465 @@
+package reclaim
+
+import (
+	"cmp"
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// A Search finds the evictions that make a placement legal, beside those that the plan has already.
+//
+// It is a branch and bound. While something is unmet (a resource on the node, the filters, a limit,
+// a claim), some further eviction has to help with it. So the search tries each that does, the most
+// expendable first, and leaves it out of the branches that follow. Rules 3, 6 and 7 and the PDBs
+// only get worse with more victims, so a breach of one ends a branch. The search therefore reaches
+// every plan from which no victim can be spared.
+type Search struct {
+	Plan    *Plan
+	Cluster Cluster
+	// Room has the plan's victims removed. It is nil if Lacks say all there is to say about room.
+	Room     Room
+	Monotone bool        // more victims never turn a fit into a refusal
+	Nearby   []*Eviction // those that may help with room, the most expendable first
+	Lacks    []Lack      // what is missing of room, as far as it is known in numbers
+	// Compare orders plans, to find the best one. If it is nil the first plan ends the search.
+	Compare func(a, b score.Plan) int
+	// Reordered says that under Compare a further victim may improve a plan's start.
+	Reordered bool
+	// Steps are left. One is an eviction tried, or about 64 looked at in a list: the sets of victims
+	// are exponentially many, and a decision may search every node.
+	Steps int
+	Result
+
+	missing []int64     // parallel to Lacks, with the plan's victims gone
+	settled []*Eviction // taken for other members, of which Room knows nothing
+	only    *Group      // if set, only its single pods may be taken
+	work    int         // towards the next step
+	offers  Offers
+}
+
+// A Result is what a search has found. One that is given to it is a plan to beat.
+type Result struct {
+	Found     bool
+	Best      []*Eviction
+	Cost      score.Plan
+	Cut       bool             // the steps ran out, so there may be a better plan
+	Obstacles [Stay + 1]Breach // by rule: the first breach of it that ended a branch
+	Guarded   []*Eviction      // the first victims for which a respected PDB ended one
+	Err       error
+}
+
+// A Cluster is what a search asks beyond its node.
+type Cluster interface {
+	// Pool returns the evictions below a queue, on whatever node, the most expendable first.
+	Pool(queue int) []*Eviction
+	// Sort puts the most expendable first.
+	Sort(list []*Eviction)
+	// Violations counts the pods that violate a PDB if exactly these are evicted.
+	Violations(list []*Eviction) int
+	// Err is the reason to stop, such as the end of a context.
+	Err() error
+}
+
+// Room is the fit test, which hears of every victim.
+type Room interface {
+	Remove(e *Eviction) error
+	Add(e *Eviction) error
+	Fits() (bool, error)
+}
+
+// A Lack is an amount that is missing with no victim evicted.
+type Lack struct {
+	Missing int64
+	Frees   []int64 // parallel to Nearby
+}
+
+// Price returns the cost of the plan's evictions.
+func (p *Plan) Price(c Cluster) score.Plan {
+	cost := score.Free
+	for _, e := range p.Evictions {
+		cost = cost.Plus(e.Cost)
+	}
+	if p.Overdrawn() {
+		cost.Violations = int64(c.Violations(p.Evictions))
+	}
+	return cost
+}
+
+// Run searches, and leaves the plan and Room as they were. A greedy pass finds most first plans, at
+// any size, and the branch and bound the others and better ones. Where that is cut short, the
+// search over sets gets a try: it does not lose itself among the subsets of many small pods.
+func (s *Search) Run() {
+	s.settled = slices.Clone(s.Plan.Evictions)
+	defer s.enter()()
+	s.greedy()
+	if !s.done() {
+		s.extend()
+	}
+	if s.Cut && !s.done() {
+		s.searchSets()
+	}
+}
+
+// enter readies the lacks, and returns what undoes that. It excludes the evictions that
+// would help but are illegal even alone, which tightens every bound.
+func (s *Search) enter() (leave func()) {
+	s.missing = make([]int64, len(s.Lacks))
+	for i, l := range s.Lacks {
+		s.missing[i] = l.Missing
+	}
+	for i, e := range s.Nearby {
+		e.near = i + 1
+		if e.Taken() {
+			s.free(e, +1)
+		}
+	}
+	for _, e := range s.Nearby {
+		inTheWay := !s.short() || s.helps(e)
+		e.excluded = e.Group == nil && !e.Taken() && inTheWay && !s.admits(e)
+	}
+	return func() {
+		for _, e := range s.Nearby {
+			e.near, e.excluded = 0, false
+		}
+	}
+}
+
+// done reports whether the search has failed, or has the first plan where that is all it wants.
+func (s *Search) done() bool { return s.Err != nil || s.Found && s.Compare == nil }
+
+// stopped reports whether the search has failed, which it has once the caller says so.
+func (s *Search) stopped() bool {
+	if s.Err == nil {
+		s.Err = s.Cluster.Err()
+	}
+	return s.Err != nil
+}
+
+// spend counts a look at so many evictions.
+func (s *Search) spend(looks int) {
+	const looksPerStep = 64
+	s.work += looks
+	s.Steps -= s.work / looksPerStep
+	s.work %= looksPerStep
+}
+
+// The fit test is of no use after an error, so these do nothing then.
+
+func (s *Search) vacate(e *Eviction) {
+	if s.Err == nil && s.Room != nil {
+		s.Err = s.Room.Remove(e)
+	}
+}
+
+func (s *Search) restore(e *Eviction) {
+	if s.Err == nil && s.Room != nil {
+		s.Err = s.Room.Add(e)
+	}
+}
+
+func (s *Search) passes() bool {
+	fits := s.Room == nil
+	if s.Err == nil && s.Room != nil {
+		fits, s.Err = s.Room.Fits()
+	}
+	return fits && s.Err == nil
+}
+
+// short reports whether a lack is left.
+func (s *Search) short() bool {
+	return slices.ContainsFunc(s.missing, func(amount int64) bool { return amount > 0 })
+}
+
+// suffices reports whether the victims so far leave nothing unmet.
+func (s *Search) suffices() bool { return !s.short() && !s.Plan.Unmet().Found() && s.passes() }
+
+func (s *Search) frees(e *Eviction, lack int) int64 {
+	if e.near == 0 {
+		return 0
+	}
+	return s.Lacks[lack].Frees[e.near-1]
+}
+
+func (s *Search) free(e *Eviction, sign int64) {
+	for lack := range s.missing {
+		s.missing[lack] -= sign * s.frees(e, lack)
+	}
+}
+
+// evict adds an eviction to the plan and the fit test, and spare takes it out of both.
+
+func (s *Search) evict(e *Eviction) {
+	s.Plan.Take(e)
+	s.free(e, +1)
+	s.vacate(e)
+}
+
+func (s *Search) spare(e *Eviction) {
+	s.Plan.Release(e)
+	s.free(e, -1)
+	s.restore(e)
+}
+
+// adopt makes these the evictions of the plan.
+func (s *Search) adopt(plan []*Eviction) {
+	if slices.Equal(plan, s.Plan.Evictions) {
+		return
+	}
+	for len(s.Plan.Evictions) > 0 {
+		s.spare(s.Plan.Evictions[len(s.Plan.Evictions)-1])
+	}
+	for _, e := range plan {
+		s.evict(e)
+	}
+}
+
+// usable reports whether an eviction is left to try. The end of a group replaces single pods of it
+// only on the way to the first plan: other branches reach the same sets.
+func (s *Search) usable(e *Eviction) bool {
+	g := e.Group
+	outOfScope := s.only != nil && (g != s.only || e.Ends())
+	switch {
+	case e.Taken() || e.excluded || outOfScope:
+		return false
+	case g == nil:
+		return true
+	case e.Ends():
+		return g.lost == 0 || !s.Found
+	}
+	return g.End == nil || !g.End.Taken()
+}
+
+// admits reports whether an eviction may join the plan, and otherwise notes why not.
+func (s *Search) admits(e *Eviction) bool {
+	if b := s.Plan.Bars(e); b.Found() {
+		s.Obstacles[b.Rule] = cmp.Or(s.Obstacles[b.Rule], b)
+		return false
+	}
+	guarded := s.Plan.Respect && s.Plan.Violates(e)
+	if guarded && s.Guarded == nil {
+		s.Guarded = append(slices.Clone(s.Plan.Evictions), e)
+	}
+	return !guarded
+}
+
+// add evicts one more victim, in the place of the single pods of a group that it ends. If the rules
+// do not admit it, nothing changes.
+func (s *Search) add(e *Eviction) (replaced []*Eviction, ok bool) {
+	if e.Ends() {
+		s.spend(len(e.Group.Singles))
+		for _, single := range e.Group.Singles {
+			if single.Taken() {
+				s.spare(single)
+				replaced = append(replaced, single)
+			}
+		}
+	}
+	if s.admits(e) {
+		s.evict(e)
+		return replaced, true
+	}
+	for _, single := range replaced {
+		s.evict(single)
+	}
+	return nil, false
+}
+
+// extend goes through the plans that contain the evictions so far.
+func (s *Search) extend() {
+	cost := score.Free
+	if s.Found {
+		s.spend(len(s.Plan.Evictions))
+		cost = s.Plan.Price(s.Cluster)
+		if !s.improves(cost) {
+			return
+		}
+	}
+	unmet := s.Plan.Unmet()
+	helpers, possible := s.scarcest(cost)
+	if !possible || unmet.Found() && !s.mayFix(unmet, cost) {
+		return
+	}
+	switch {
+	case s.short():
+		s.branch(s.twiceFirst(helpers, unmet), s.usable)
+	case unmet.Found():
+		s.branch(s.Cluster.Pool(unmet.Queue), func(e *Eviction) bool { return s.usable(e) && s.Plan.Fixes(e, unmet) > 0 })
+	case s.passes():
+		s.record()
+	default:
+		s.branch(s.blockersFirst(), s.usable)
+	}
+}
+
+// twiceFirst moves to the front those that free room and the quota that is unmet, but keeps waiting
+// before evicting and PDB violations last.
+func (s *Search) twiceFirst(list []*Eviction, unmet Breach) []*Eviction {
+	if !unmet.Found() {
+		return list
+	}
+	rank := func(e *Eviction) int {
+		return 4*bit(!e.Leaving) + 2*bit(s.Plan.Exhausts(e)) + bit(s.Plan.Fixes(e, unmet) == 0)
+	}
+	slices.SortStableFunc(list, func(a, b *Eviction) int { return rank(a) - rank(b) })
+	return list
+}
+
+// improves reports whether a plan that costs at least so much may be better than the best.
+func (s *Search) improves(least score.Plan) bool {
+	if s.Reordered {
+		least.Start = score.Free.Start
+	}
+	return !s.Found || s.Compare(least, s.Cost) < 0
+}
+
+// scarcest returns the evictions that help with the lack that the fewest help with. It reports as
+// impossible that all lacks are covered by a plan better than the best.
+func (s *Search) scarcest(cost score.Plan) (helpers []*Eviction, possible bool) {
+	for lack, missing := range s.missing {
+		if missing <= 0 {
+			continue
+		}
+		var list []*Eviction
+		s.offers = s.offers[:0]
+		s.spend(len(s.Nearby))
+		for _, e := range s.Nearby {
+			if amount := s.frees(e, lack); amount > 0 && s.usable(e) && s.improves(cost.Plus(e.Cost)) {
+				list = append(list, e)
+				s.offers = append(s.offers, Offer{e.Cost, amount})
+			}
+		}
+		if !s.mayCover(missing, cost) {
+			return nil, false
+		}
+		if helpers == nil || len(list) < len(helpers) {
+			helpers = list
+		}
+	}
+	return helpers, true
+}
+
+// mayFix reports whether further victims may fix a breach, in a plan better than the best.
+func (s *Search) mayFix(b Breach, cost score.Plan) bool {
+	s.offers = s.offers[:0]
+	missing := b.Excess
+	for _, e := range s.Cluster.Pool(b.Queue) {
+		if missing <= 0 && !s.Found { // with a plan to beat, the bound needs all offers
+			break
+		}
+		s.spend(1)
+		if amount := s.Plan.Fixes(e, b); amount > 0 && s.usable(e) && s.improves(cost.Plus(e.Cost)) {
+			s.offers = append(s.offers, Offer{e.Cost, amount})
+			missing = score.Saturated(missing, -amount)
+		}
+	}
+	possible := b.Excess > 0 && s.mayCover(b.Excess, cost)
+	if !possible {
+		s.Obstacles[b.Rule] = cmp.Or(s.Obstacles[b.Rule], b)
+	}
+	return possible
+}
+
+// mayCover reports whether the offers may cover what is missing, in a plan better than the best.
+func (s *Search) mayCover(missing int64, cost score.Plan) bool {
+	if !s.Found {
+		return s.offers.Enough(missing)
+	}
+	const looksToSort = 8
+	s.spend(looksToSort * len(s.offers))
+	more, ok := s.offers.Least(missing)
+	return ok && s.improves(cost.Plus(more))
+}
+
+// blockersFirst returns what to try where the filters refuse for a reason that is not known in
+// numbers. Monotone ones have to pass with all that is nearby gone, and the victims of a reprieve
+// from there come first.
+func (s *Search) blockersFirst() []*Eviction {
+	if !s.Monotone {
+		return s.Nearby
+	}
+	var all []*Eviction
+	for _, e := range s.Nearby {
+		switch g := e.Group; {
+		case g == nil || len(g.Singles) == 0:
+			if s.usable(e) {
+				all = append(all, e)
+			}
+		case !e.Taken() && !e.Ends() && (g.End == nil || !g.End.Taken()): // the end evicts excluded pods too
+			all = append(all, e)
+		}
+	}
+	const looksToTest = 4
+	s.spend(looksToTest * len(all))
+	for _, e := range all {
+		s.vacate(e)
+	}
+	possible := s.passes()
+	var blockers []*Eviction
+	for _, e := range slices.Backward(all) {
+		s.restore(e)
+		if possible && !s.Found && !s.stopped() && !s.passes() {
+			s.vacate(e)
+			blockers = append(blockers, e)
+		}
+	}
+	for _, e := range blockers {
+		s.restore(e)
+	}
+	if !possible {
+		return nil
+	}
+	return append(blockers, s.Nearby...)
+}
+
+// branch tries each of the evictions that passes, without those tried before it.
+func (s *Search) branch(list []*Eviction, pass func(*Eviction) bool) {
+	var tried []*Eviction
+	for _, e := range list {
+		if !pass(e) {
+			s.spend(1)
+			continue
+		}
+		if s.stopped() || s.done() {
+			break
+		}
+		s.Steps--
+		if s.Steps < 0 {
+			s.Cut = true
+			break
+		}
+		s.try(e)
+		e.excluded = true
+		tried = append(tried, e)
+	}
+	for _, e := range tried {
+		e.excluded = false
+	}
+}
+
+// try extends the plan with one more eviction.
+func (s *Search) try(e *Eviction) {
+	replaced, ok := s.add(e)
+	if !ok {
+		return
+	}
+	s.extend()
+	s.spare(e)
+	for _, single := range replaced {
+		s.evict(single)
+	}
+}
+
+// record takes a legal plan, without the victims that it can spare, if it is the best so far.
+func (s *Search) record() {
+	plan := slices.Clone(s.Plan.Evictions)
+	if s.only == nil {
+		s.Minimize()
+	}
+	cost := s.Plan.Price(s.Cluster)
+	better := !s.Found || s.Compare(cost, s.Cost) < 0
+	if s.Err == nil && better {
+		s.Found, s.Best, s.Cost = true, slices.Clone(s.Plan.Evictions), cost
+	}
+	s.adopt(plan)
+}

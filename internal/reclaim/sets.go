@@ -1,0 +1,155 @@
+package reclaim
+
+import (
+	"cmp"
+	"slices"
+
+	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/score"
+	"example.com/preemption/internal/victimset"
+)
+
+// A Quota shows internal/victimset the rules.
+type Quota struct {
+	Plan *Plan
+	// Eviction returns a unit of that search, nil if it may not be evicted.
+	Eviction func(unit int32) *Eviction
+	// Worker is what one requests, by resource. Shortfalls are measured in it.
+	Worker []int64
+}
+
+func (q Quota) Take(unit int32)    { q.Plan.Take(q.Eviction(unit)) }
+func (q Quota) Release(unit int32) { q.Plan.Release(q.Eviction(unit)) }
+
+// Allows reports whether a unit may join the victims.
+func (q Quota) Allows(unit int32) bool {
+	e := q.Eviction(unit)
+	return e != nil && !q.Plan.Bars(e).Found()
+}
+
+// Shortfall returns what further victims have to free for the limits, for the claims of the plan's
+// victims, and for those of some terms.
+func (q Quota) Shortfall(terms uint64) (total int64) {
+	p := q.Plan
+	needs := func(term int) bool { return p.needsClaim() && (terms&termBit(term) != 0 || p.claims[term] > 0) }
+	for height, queue := range p.path {
+		strict := needs(2*height + 1)
+		claims := strict || needs(2*height)
+		for r, amount := range p.requested {
+			if amount == 0 {
+				continue
+			}
+			excess := p.use.OverLimit(queue, r)
+			if claims && slices.Contains(p.counted[height], r) {
+				excess = max(excess, p.claimExcess(height, r, strict))
+			}
+			if perSlot := cmp.Or(q.Worker[r], amount); excess > 0 {
+				const most = 1 << 20 // workers; sums of shortfalls must not overflow
+				total += min(excess/perSlot, most)*victimset.Slot + score.Share(victimset.Slot, excess%perSlot, perSlot)
+			}
+		}
+	}
+	return total
+}
+
+// Term returns the bit of the claim that a running victim inside the quotas needs, zero for none.
+func (p *Plan) Term(queue int, governed, lower bool) uint64 {
+	if queue == p.Queue || !p.needsClaim() {
+		return 0
+	}
+	return termBit(p.term(queue, governed, lower))
+}
+
+// termBit gives the claims beyond a height of 31 one bit, which demands them all.
+func termBit(term int) uint64 { return 1 << min(term, 63) }
+
+// Unit returns an eviction for internal/victimset, but for its charges and its group's number.
+func (p *Plan) Unit(e *Eviction) victimset.Unit {
+	u := victimset.Unit{Cost: e.Cost}
+	if p.foreign(e) {
+		u.Term = p.Term(e.Queue, p.use.Governs(e.Unit), e.Lower)
+	}
+	if e.Ends() {
+		u.Spends = int32(e.Group.Surplus)
+	} else if e.Group != nil {
+		u.Spends = 1
+	}
+	return u
+}
+
+// Steps of a node's search over sets for each level of the cost, and of the branch and bound that
+// adds what only the filters know to be missing.
+const (
+	setSteps    = 5_000
+	finishSteps = 200
+)
+
+// searchSets has internal/victimset propose victims for the node: to it, the pod is one worker that
+// requests what is missing.
+func (s *Search) searchSets() {
+	units := s.candidates()
+	rules := Quota{s.Plan, func(unit int32) *Eviction { return units[unit] }, s.Plan.requested}
+	request := victimset.Request{Workers: 1, Quota: rules, Steps: setSteps, Stop: s.stopped}
+	plan, found := victimset.New(s.problem(units)).Solve(request)
+	if !found {
+		return
+	}
+	defer s.adopt(slices.Clone(s.Plan.Evictions))
+	for _, unit := range plan.Victims {
+		s.evict(units[unit])
+	}
+	s.Steps = finishSteps
+	s.extend()
+}
+
+// candidates returns the evictions that may free room, and those below the highest queue whose
+// limit or claim may need victims.
+func (s *Search) candidates() []*Eviction {
+	p, highest := s.Plan, quota.None
+	for height, q := range p.path {
+		claims := func(e *Eviction) bool { return p.AccessTo(e) == IfClaimed && p.leaf(e.Queue).height == height }
+		owed := p.claims[2*height]+p.claims[2*height+1] > 0 && p.claim(2*height+1).Found()
+		for r, amount := range p.requested {
+			owed = owed || amount > 0 && p.use.OverLimit(q, r) > 0
+		}
+		if owed || slices.ContainsFunc(s.Nearby, claims) {
+			highest = q
+		}
+	}
+	list := slices.Clone(s.Nearby)
+	if highest != quota.None {
+		far := slices.DeleteFunc(slices.Clone(s.Cluster.Pool(highest)), func(e *Eviction) bool { return e.near > 0 })
+		list = append(list, far...)
+	}
+	return slices.DeleteFunc(list, func(e *Eviction) bool { return !s.usable(e) || e.Ends() && e.Group.lost > 0 })
+}
+
+func (s *Search) problem(units []*Eviction) *victimset.Problem {
+	p := &victimset.Problem{
+		Nodes:   []victimset.Node{{Free: make([]int64, len(s.missing)), Most: 1}},
+		Domains: [][]int32{{0}}, PDBs: s.Plan.Allowed(), Respect: s.Plan.Respect,
+	}
+	for _, missing := range s.missing {
+		p.Worker = append(p.Worker, max(missing, 0))
+	}
+	groups := make(map[*Group]int32)
+	for i, e := range units {
+		u := s.Plan.Unit(e)
+		u.Charges = p.AddCharges(e.PDBs)
+		if g := e.Group; g != nil {
+			if _, known := groups[g]; !known {
+				groups[g], p.Surplus = int32(len(p.Surplus)), append(p.Surplus, int64(g.Surplus-g.lost))
+			}
+			u.Group = groups[g]
+		}
+		p.Units = append(p.Units, u)
+		if e.near == 0 {
+			continue
+		}
+		p.Shares = append(p.Shares, victimset.Share{Unit: int32(i)})
+		for lack := range s.missing {
+			p.Amounts = append(p.Amounts, s.frees(e, lack))
+		}
+	}
+	return p
+}

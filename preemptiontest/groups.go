@@ -1,0 +1,74 @@
+package preemptiontest
+
+import (
+	"slices"
+
+	"example.com/preemption"
+)
+
+// groupRules are what custom groups and tenants change about groups and nominations.
+type groupRules struct {
+	hasTenants, apply bool
+	state             preemption.ClusterState
+}
+
+func groupRulesOf(state preemption.ClusterState) groupRules {
+	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
+	hasGroups := state.CustomGroups || !state.Release.Before(preemption.Release137)
+	tenants := len(state.Queues) > 0 || hasGroups && slices.ContainsFunc(state.PodGroups, elastic)
+	return groupRules{tenants, tenants || state.CustomGroups, state}
+}
+
+// holdsAt returns the priority of a nomination.
+func (g groupRules) holdsAt(p *preemption.Pod) int32 {
+	for _, group := range g.state.PodGroups {
+		if g.apply && group.Namespace == p.Namespace && group.Name == p.Group {
+			return max(p.Priority, group.Priority)
+		}
+	}
+	return p.Priority
+}
+
+// isOwn reports whether a victim has a running pod that belongs with a member: by its group, or by an
+// atomic group above that.
+func (g groupRules) isOwn(v *preemption.Victim, member *preemption.Pod) bool {
+	if !g.apply || member.Group == "" || v.Pods[0].Namespace != member.Namespace || len(running(v.Pods)) == 0 {
+		return false
+	}
+	if v.Kind == preemption.KindCompositePodGroup {
+		return g.highestAtomicAbove(member) == v.Group
+	}
+	return slices.ContainsFunc(running(v.Pods), func(p *preemption.Pod) bool { return p.Group == member.Group })
+}
+
+// highestAtomicAbove names the composite group that a pod would be evicted with, "" for none.
+func (g groupRules) highestAtomicAbove(p *preemption.Pod) string {
+	on := &preemption.Node{}
+	view := overlay{View: oneNode{on}, pods: map[*preemption.Node][]*preemption.Pod{on: {p}}}
+	release := g.state.Release
+	if g.state.CustomGroups {
+		release = preemption.ReleaseNewest
+	}
+	v := release.Victims(on, view, preemption.NewGroups(g.state.PodGroups, g.state.CompositePodGroups))[0]
+	if v.Kind != preemption.KindCompositePodGroup {
+		return ""
+	}
+	return v.Group
+}
+
+// oneNode is a view of an empty node.
+type oneNode struct{ node *preemption.Node }
+
+func (v oneNode) Nodes() []*preemption.Node               { return []*preemption.Node{v.node} }
+func (oneNode) PodsOn(*preemption.Node) []*preemption.Pod { return nil }
+func (oneNode) NominatedTo(string) []*preemption.Pod      { return nil }
+
+// raised returns a nominee with at least that priority, for [preemption.FitsWithNominated].
+func raised(p *preemption.Pod, priority int32) *preemption.Pod {
+	if p.Priority >= priority {
+		return p
+	}
+	copied := *p
+	copied.Priority = priority
+	return &copied
+}
