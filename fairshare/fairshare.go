@@ -5,10 +5,10 @@ package fairshare
 
 import (
 	"maps"
-	"math"
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/score"
 )
 
 // A Queue is a configured queue with its weight and its current demand.
@@ -17,7 +17,7 @@ type Queue struct {
 	// least that the queue gets.
 	preemption.Queue
 	// Weight is the queue's part, among its siblings, of what their guarantees leave. With zero it
-	// gets no more than its guarantee, so a parent needs a weight too.
+	// gets no more than it or an ancestor is guaranteed, so a parent needs a weight too.
 	Weight int64
 	// Demand is what a leaf's running and pending pods request. Other queues have none.
 	Demand preemption.Resources
@@ -32,6 +32,8 @@ type Queue struct {
 //  1. Each gets its guarantee. If there is too little, they divide it with their guarantees as
 //     weights.
 //  2. They divide the rest by Weight.
+//  3. Children divide equally what is still left of their parent's share. That is guaranteed to an
+//     ancestor, and would otherwise go to waste where weights are zero.
 //
 // None gets more than its limit, or than its leaves demand and may get. Each unit goes to the queue
 // that then has the least per weight in that step, and in a tie to the first by name. The order of
@@ -64,7 +66,7 @@ func Divide(capacity preemption.Resources, queues []Queue) ([]*preemption.Queue,
 		}
 		share(amount, t.roots)
 		for i, n := range t.nodes {
-			share(n.share, n.children)
+			shareEqually(share(n.share, n.children), n.children)
 			result[i].Guarantee[resource] = n.share
 		}
 	}
@@ -73,33 +75,47 @@ func Divide(capacity preemption.Resources, queues []Queue) ([]*preemption.Queue,
 
 // measure sets what a queue is guaranteed and can take of a resource, after its children's.
 func (n *node) measure(resource string) {
-	n.guaranteed, n.most = 0, n.Demand[resource]
+	n.guaranteed, n.usable, n.most = 0, n.Demand[resource], n.Demand[resource]
 	for _, child := range n.children {
-		n.guaranteed += min(child.guaranteed, math.MaxInt64-n.guaranteed)
-		n.most += min(child.most, math.MaxInt64-n.most)
+		n.guaranteed = score.Saturated(n.guaranteed, child.guaranteed)
+		n.usable = score.Saturated(n.usable, child.usable)
+		n.most = score.Saturated(n.most, child.most)
 	}
 	if guarantee, stated := n.Guarantee[resource]; stated {
 		n.guaranteed = guarantee
 	}
 	if limit, stated := n.Limit[resource]; stated {
-		n.most = min(n.most, limit)
+		n.usable = min(n.usable, limit)
 	}
 	if n.Weight == 0 {
-		n.most = min(n.most, n.guaranteed)
+		n.most = 0
 	}
+	n.most = min(max(n.most, n.guaranteed), n.usable)
 }
 
-// share sets the shares that siblings get of an amount.
-func share(amount int64, siblings []*node) {
+// share sets the shares that siblings get of an amount, and returns what they leave.
+func share(amount int64, siblings []*node) (rest int64) {
 	guarantees, extras := make([]claim, len(siblings)), make([]claim, len(siblings))
 	for i, n := range siblings {
 		demanded := min(n.guaranteed, n.most)
 		guarantees[i] = claim{rank: i, weight: n.guaranteed, most: demanded}
 		extras[i] = claim{rank: i, weight: n.Weight, most: n.most - demanded}
 	}
-	rest := fill(amount, guarantees)
-	fill(rest, extras)
+	rest = fill(fill(amount, guarantees), extras)
 	for i, n := range siblings {
 		n.share = guarantees[i].got + extras[i].got
+	}
+	return rest
+}
+
+// shareEqually adds an amount to the shares of the siblings that can use more.
+func shareEqually(amount int64, siblings []*node) {
+	claims := make([]claim, len(siblings))
+	for i, n := range siblings {
+		claims[i] = claim{rank: i, weight: 1, most: n.usable - n.share}
+	}
+	fill(amount, claims)
+	for i, n := range siblings {
+		n.share += claims[i].got
 	}
 }

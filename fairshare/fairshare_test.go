@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"os"
 	"reflect"
+	"slices"
 	"testing"
 
 	"example.com/preemption"
@@ -64,9 +65,9 @@ func drawTree(t *rapid.T, resources ...string) []fairshare.Queue {
 
 // A definition passes one unit after another from the top of the tree to a leaf.
 type definition struct {
-	queues   []fairshare.Queue
-	resource string
-	got      map[string]int64
+	queues     []fairshare.Queue
+	resource   string
+	got, spare map[string]int64
 }
 
 func (d definition) guarantee(q fairshare.Queue) int64 {
@@ -82,20 +83,26 @@ func (d definition) guarantee(q fairshare.Queue) int64 {
 	return int64(sum)
 }
 
-// next returns the child that gets a parent's next unit, nil if none can take it.
+// wants reports whether some leaf below a queue can use one more unit.
+func (d definition) wants(q fairshare.Queue) bool {
+	limit, limited := q.Limit[d.resource]
+	childWants := func(child fairshare.Queue) bool { return child.Parent == q.Name && d.wants(child) }
+	return (!limited || d.got[q.Name] < limit) && (d.got[q.Name] < q.Demand[d.resource] || slices.ContainsFunc(d.queues, childWants))
+}
+
+// next returns the child that is entitled to a parent's next unit, nil if none is.
 func (d definition) next(parent string) (best *fairshare.Queue) {
 	var least *big.Rat
 	for _, q := range d.queues {
 		got, guarantee := d.got[q.Name], d.guarantee(q)
-		limit, limited := q.Limit[d.resource]
-		if q.Parent != parent || limited && got >= limit || got >= q.Demand[d.resource] && d.next(q.Name) == nil {
+		if q.Parent != parent || !d.wants(q) {
 			continue
 		}
 		var turn *big.Rat
 		switch {
 		case got < guarantee: // at most zero, so before any unit beyond a guarantee
 			turn = big.NewRat(got+1-guarantee, guarantee)
-		case q.Weight > 0:
+		case q.Weight > 0 && (got < q.Demand[d.resource] || d.next(q.Name) != nil):
 			turn = big.NewRat(got+1-guarantee, q.Weight)
 		default:
 			continue
@@ -103,6 +110,23 @@ func (d definition) next(parent string) (best *fairshare.Queue) {
 		if best == nil || turn.Cmp(least) < 0 {
 			best, least = &q, turn
 		}
+	}
+	return best
+}
+
+// passOn returns the child that gets a unit which its parent has: the one that is entitled to it, or
+// else the one that has had the fewest such units.
+func (d definition) passOn(parent string) (best *fairshare.Queue) {
+	if q := d.next(parent); q != nil {
+		return q
+	}
+	for _, q := range d.queues {
+		if q.Parent == parent && d.wants(q) && (best == nil || d.spare[q.Name] < d.spare[best.Name]) {
+			best = &q
+		}
+	}
+	if best != nil {
+		d.spare[best.Name]++
 	}
 	return best
 }
@@ -117,9 +141,9 @@ func TestSharesAreThoseOfTheDefinition(t *testing.T) {
 			t.Fatalf("%d shares of %s, which is now %s", len(shares), before, after)
 		}
 		for resource, amount := range capacity {
-			d := definition{queues, resource, map[string]int64{}}
+			d := definition{queues, resource, map[string]int64{}, map[string]int64{}}
 			for range amount {
-				for q := d.next(""); q != nil; q = d.next(q.Name) {
+				for q := d.next(""); q != nil; q = d.passOn(q.Name) {
 					d.got[q.Name]++
 				}
 			}

@@ -20,7 +20,9 @@ type node struct {
 	*Queue
 	children []*node
 	// Amounts of the resource that is being divided.
-	guaranteed, most, share int64
+	guaranteed, share int64
+	usable            int64 // by the demands and limits below it
+	most              int64 // of that, what its guarantees and weights entitle it to
 }
 
 func newTree(queues []Queue) (*tree, error) {
