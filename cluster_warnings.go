@@ -43,6 +43,9 @@ const (
 	WarnNoQueue
 	// WarnGuarantee: a queue's guarantee is above its limit or its parent's guarantee.
 	WarnGuarantee
+	// WarnUnnamedResource: pods of a leaf with a guarantee count against a resource that another
+	// queue's guarantee names and its own does not. They borrow, whatever else it is guaranteed.
+	WarnUnnamedResource
 )
 
 // Warnings lists what is wrong with the cluster without being an error: one
@@ -74,7 +77,7 @@ func (c *Cluster) Warnings() []Warning {
 				"it is nominated to node " + node + ", which is unknown; the nomination counts once the node comes"})
 		}
 	}
-	return slices.Concat(warnings, c.groupWarnings(), c.unqueuedWarnings(), c.guaranteeWarnings())
+	return slices.Concat(warnings, c.groupWarnings(), c.unqueuedWarnings(), c.guaranteeWarnings(), c.unnamedWarnings())
 }
 
 // unqueuedWarnings names, in one warning, the pods without a queue that tenants could reclaim from.
@@ -123,6 +126,39 @@ func (c *Cluster) guaranteeWarnings() []Warning {
 			}
 			if queue.Parent != "" {
 				above("its parent's guarantee", tree.Guarantee(tree.Parent(q), r))
+			}
+		}
+	}
+	return warnings
+}
+
+// unnamedWarnings names, for each leaf with a guarantee, the resources that its pods count against and
+// it does not name.
+func (c *Cluster) unnamedWarnings() (warnings []Warning) {
+	if len(c.queues.list) == 0 {
+		return nil
+	}
+	tree := c.queues.usage.Tree
+	examples := make(map[[2]int]*Pod) // by queue and resource: the first pod by name
+	for id, e := range c.pods.entries {
+		if e.pod == nil || e.pod.Priority >= criticalPriority {
+			continue
+		}
+		q, _ := c.queueOf(int32(id))
+		amounts := c.quotaOf(e.pod)
+		for r := range amounts {
+			first := examples[[2]int{q, r}]
+			if tree.Counted(q, amounts, r) && !tree.Names(q, r) && (first == nil || e.pod.String() < first.String()) {
+				examples[[2]int{q, r}] = e.pod
+			}
+		}
+	}
+	for i, queue := range c.queues.list {
+		for r, resource := range tree.Resources() {
+			if p := examples[[2]int{i + 1, r}]; p != nil && len(queue.Guarantee) > 0 && !queue.ByPriority {
+				warnings = append(warnings, Warning{WarnUnnamedResource, queueName(queue.Name), fmt.Sprintf(
+					"its guarantee does not name %s, which pods such as %s count against, so they always borrow: "+
+						"name it, or move such pods to another queue", resource, p)})
 			}
 		}
 	}
