@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -304,10 +305,24 @@ func (s *Simulation) settle() {
 	s.closeInstant()
 	s.end = Settled
 	for _, t := range s.sleepers() {
+		t.reason = cmp.Or(t.reason, s.stuckVictim(t))
 		for _, l := range t.members {
 			s.note(Event{Kind: GivesUp, Pod: l.pod, Reason: t.reason})
 		}
 	}
+}
+
+// stuckVictim names a victim that a task has waited for in vain, "" if there is none. Nothing woke
+// the task after its preemption, so it has no other reason.
+func (s *Simulation) stuckVictim(t *task) string {
+	for _, l := range t.members {
+		for _, p := range l.history.waitedFor {
+			if v := s.lives[nameOf(p)]; v != nil && v.phase == phaseTerminating {
+				return fmt.Sprintf("its victim %s is stuck in termination", p)
+			}
+		}
+	}
+	return ""
 }
 
 // clock returns the time on the pods' own clock.
