@@ -14,6 +14,10 @@ type budgetEntry struct {
 	budget *PodDisruptionBudget
 	order  int32 // of charging; an update keeps it, later budgets have greater ones
 	plain  bool  // the label that it is filed under is all that its selector asks for
+	// Where it is filed. The budget may no longer tell, if it was changed in place.
+	key   objectKey
+	label label
+	keyed bool // under that label
 }
 
 // budgetIndex finds the budgets over a pod: by namespace, and there by one label
@@ -60,16 +64,16 @@ func (x *budgetIndex) inOrder() []*budgetEntry {
 }
 
 func (x *budgetIndex) add(b *PodDisruptionBudget) *budgetEntry {
-	e := &budgetEntry{budget: b, order: x.next}
+	e := &budgetEntry{budget: b, order: x.next, key: objectKey{b.Namespace, b.Name}}
 	x.next++
-	x.byName[objectKey{b.Namespace, b.Name}] = e
+	x.byName[e.key] = e
 	x.file(e)
 	return e
 }
 
 func (x *budgetIndex) remove(e *budgetEntry) {
 	x.unfile(e)
-	delete(x.byName, objectKey{e.budget.Namespace, e.budget.Name})
+	delete(x.byName, e.key)
 }
 
 // replace gives the entry a budget with another selector.
@@ -86,12 +90,13 @@ func (x *budgetIndex) file(e *budgetEntry) {
 	if s == nil || s.Validate() != nil {
 		return
 	}
-	n := x.byNamespace[e.budget.Namespace]
+	n := x.byNamespace[e.key.namespace]
 	if n == nil {
 		n = &namespaceBudgets{}
-		x.byNamespace[e.budget.Namespace] = n
+		x.byNamespace[e.key.namespace] = n
 	}
 	l, ok := required(s)
+	e.label, e.keyed = l, ok
 	e.plain = ok && len(s.MatchLabels)+len(s.MatchExpressions) == 1
 	if !ok {
 		n.others = append(n.others, e)
@@ -106,12 +111,12 @@ func (x *budgetIndex) file(e *budgetEntry) {
 }
 
 func (x *budgetIndex) unfile(e *budgetEntry) {
-	n := x.byNamespace[e.budget.Namespace]
-	if n == nil || e.budget.Selector == nil {
+	n := x.byNamespace[e.key.namespace]
+	if n == nil {
 		return
 	}
 	is := func(o *budgetEntry) bool { return o == e }
-	if l, ok := required(e.budget.Selector); !ok {
+	if l := e.label; !e.keyed {
 		n.others = slices.DeleteFunc(n.others, is)
 	} else if at, found := n.find(l.key); found {
 		byValue := n.keyed[at].byValue
@@ -122,7 +127,7 @@ func (x *budgetIndex) unfile(e *budgetEntry) {
 		}
 	}
 	if len(n.others) == 0 && len(n.keyed) == 0 {
-		delete(x.byNamespace, e.budget.Namespace)
+		delete(x.byNamespace, e.key.namespace)
 	}
 }
 
@@ -164,7 +169,8 @@ func (x *budgetIndex) over(r Release, p *Pod) []*budgetEntry {
 	found := x.found[:0]
 	take := func(list []*budgetEntry) {
 		for _, e := range list {
-			if (e.plain || r.selects(e.budget.Selector, p.Labels)) && !slices.Contains(e.budget.Disrupted, p.Name) {
+			selected := e.plain || e.budget.Selector != nil && r.selects(e.budget.Selector, p.Labels)
+			if selected && !slices.Contains(e.budget.Disrupted, p.Name) {
 				found = append(found, e)
 			}
 		}

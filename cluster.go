@@ -61,6 +61,7 @@ type Cluster struct {
 	unitOf map[int32]*groupUnit // by pod; those evicted as plain pods have none
 	// inGroup lists the bound pods that name a pod group, known or not.
 	inGroup map[objectKey][]int32
+	groupOf map[int32]objectKey // the reverse
 
 	leaving idSet // the bound pods that are terminating
 
@@ -79,8 +80,9 @@ type Cluster struct {
 // nodeSlot is what the cluster keeps for a node.
 type nodeSlot struct {
 	node      *Node
-	index     int   // in Cluster.nodes
-	number    int32 // in Cluster.homes; stays as long as the node does
+	name      string // the node's, as it came
+	index     int    // in Cluster.nodes
+	number    int32  // in Cluster.homes; stays as long as the node does
 	pods      []*Pod
 	committed committed // kept so that no sum that a decision can form overflows
 	ports     int       // pods with host ports

@@ -232,11 +232,12 @@ func (c *Cluster) coverage(victims []*Victim) coverage {
 	relevant := make([]*budgetEntry, 0, len(victims))
 	for _, v := range victims {
 		for _, p := range v.Pods {
-			id := v.number - 1
-			if id == none {
-				id = c.pods.find(p.Namespace, p.Name)
+			var set int32
+			if v.number > 0 {
+				set = c.pods.at(v.number - 1).cover
+			} else {
+				set = c.coverOf(p)
 			}
-			set := c.pods.at(id).cover
 			seen = append(seen, covered{p, set})
 			relevant = append(relevant, c.covers.budgets(set)...)
 		}
@@ -255,7 +256,7 @@ func (c *Cluster) coverage(victims []*Victim) coverage {
 			set = seen[next].set
 			next++
 		} else {
-			set = c.pods.at(c.pods.find(p.Namespace, p.Name)).cover
+			set = c.coverOf(p)
 		}
 		scratch = scratch[:0]
 		for _, b := range c.covers.budgets(set) {
@@ -264,6 +265,14 @@ func (c *Cluster) coverage(victims []*Victim) coverage {
 		}
 		return scratch
 	}}
+}
+
+// coverOf returns the set of budgets over a pod. An extender may name one that the cluster lacks.
+func (c *Cluster) coverOf(p *Pod) int32 {
+	if id := c.pods.find(p.Namespace, p.Name); id != none {
+		return c.pods.at(id).cover
+	}
+	return noCover
 }
 
 func compareOrder(a, b *budgetEntry) int { return cmp.Compare(a.order, b.order) }

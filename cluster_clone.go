@@ -116,7 +116,7 @@ func (c *Cluster) cloneSlots(from *Cluster) {
 		slots[i] = *s
 		slots[i].pods = all[len(all)-len(s.pods) : len(all) : len(all)] // what is added makes a copy
 		c.slots[i] = &slots[i]
-		c.byName[s.node.Name] = &slots[i]
+		c.byName[s.name] = &slots[i]
 		c.homes[s.number] = &slots[i]
 	}
 }
@@ -156,6 +156,7 @@ func (c *Cluster) cloneUnits(from *Cluster) {
 	for key, u := range from.units {
 		c.units[key] = copies[u]
 	}
+	c.groupOf = maps.Clone(from.groupOf)
 	c.inGroup = make(map[objectKey][]int32, len(from.inGroup))
 	for key, ids := range from.inGroup {
 		c.inGroup[key] = slices.Clone(ids)

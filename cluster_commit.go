@@ -183,7 +183,7 @@ func (m *commitment) nominate(p *Pod, node string) {
 	}
 	if c.pods.find(p.Namespace, p.Name) != none {
 		id := m.find(stepNominate, p, node)
-		if id == none || c.nominations[id] == node {
+		if id == none || c.nominations[id] == node && !c.modified(id) {
 			return
 		}
 		p = c.pods.at(id).pod // the latest there is
@@ -325,17 +325,40 @@ func (m *commitment) apply() error {
 	}
 	c := m.cluster
 	for _, id := range m.cleared {
-		if c.nominations[id] != "" {
-			must(c.replace(id, c.pods.at(id).pod, ""))
-		}
+		c.unnominate(id)
 	}
 	c.charge(m.victims)
 	c.terminate(m.victims)
 	c.terminate(m.marked)
 	for _, n := range m.nominations {
+		if id := c.pods.find(n.pod.Namespace, n.pod.Name); id != none {
+			c.unnominate(id)
+		}
 		must(c.Nominate(n.pod, n.node))
 	}
 	return nil
+}
+
+// unnominate takes a pod's nomination away, if it has one. A scheduler may have changed the pod in
+// place, as by ageing it; what it was counted with is then not known, so the sums are made again.
+func (c *Cluster) unnominate(id int32) {
+	node, modified := c.nominations[id], c.modified(id)
+	if node == "" {
+		return
+	}
+	c.moveOut(id)
+	*c.pods.at(id) = newPodEntry(c.pods.at(id).pod)
+	c.enterQueue(id)
+	if !modified {
+		return
+	}
+	c.countQueues(c.queues.list, c.queues.usage.Tree)
+	if s := c.byName[node]; s != nil {
+		s.committed = committed{}
+		for _, p := range slices.Concat(s.pods, c.nominated[node]) {
+			s.committed = s.committed.plus(p.Requests)
+		}
+	}
 }
 
 func must(err error) {

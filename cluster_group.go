@@ -242,7 +242,7 @@ func (c *Cluster) join(id int32) bool {
 		return false
 	}
 	key := objectKey{p.Namespace, p.Group}
-	c.inGroup[key] = append(c.inGroup[key], id)
+	c.inGroup[key], c.groupOf[id] = append(c.inGroup[key], id), key
 	u := c.unitFor(id)
 	switch {
 	case u == nil:
@@ -261,11 +261,11 @@ func (c *Cluster) join(id int32) bool {
 
 // leave undoes join. It reports whether the pod was part of a unit.
 func (c *Cluster) leave(id int32) bool {
-	e := c.pods.at(id)
-	if e.pod.Group == "" {
+	key, grouped := c.groupOf[id]
+	if !grouped {
 		return false
 	}
-	key := objectKey{e.pod.Namespace, e.pod.Group}
+	delete(c.groupOf, id)
 	if list := slices.DeleteFunc(c.inGroup[key], func(m int32) bool { return m == id }); len(list) > 0 {
 		c.inGroup[key] = list
 	} else {

@@ -73,6 +73,7 @@ func (c *Cluster) makeRoom(state ClusterState) {
 	c.units = make(map[groupKey]*groupUnit)
 	c.unitOf = make(map[int32]*groupUnit)
 	c.inGroup = make(map[objectKey][]int32)
+	c.groupOf = make(map[int32]objectKey)
 	c.budgets = newBudgetIndex()
 	c.covers = newCoverSets()
 }
@@ -255,7 +256,7 @@ func (l *loading) sumUp() {
 func (l *loading) enlist(id int32) {
 	p := l.pods.at(id).pod
 	key := objectKey{p.Namespace, p.Group}
-	l.inGroup[key] = append(l.inGroup[key], id)
+	l.inGroup[key], l.groupOf[id] = append(l.inGroup[key], id), key
 	if u := l.unitFor(id); u != nil {
 		if u.members = append(u.members, id); u.key == (groupKey{}) {
 			l.renew(u)

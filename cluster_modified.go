@@ -13,7 +13,7 @@ func (c *Cluster) modified(id int32) bool {
 // nodeNameOf returns the node that the cluster has a pod on, whatever the pod says by now.
 func (c *Cluster) nodeNameOf(id int32) string {
 	if s := c.slotOf(id); s != nil {
-		return s.node.Name
+		return s.name
 	}
 	return ""
 }

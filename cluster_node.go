@@ -27,7 +27,7 @@ func (c *Cluster) enterNode(n *Node) (*nodeSlot, error) {
 	if c.byName[n.Name] != nil {
 		return nil, fmt.Errorf("preemption: node %s: there already is a node of that name", n.Name)
 	}
-	s := &nodeSlot{node: n, index: len(c.nodes)}
+	s := &nodeSlot{node: n, name: n.Name, index: len(c.nodes)}
 	// Pods may have been nominated to the node before it came.
 	for _, p := range c.nominated[n.Name] {
 		s.committed = s.committed.plus(p.Requests)

@@ -128,10 +128,12 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 	}
 	was := c.moveOut(id)
 	if err := c.moveIn(id, c.arrivalOf(p, nominated), place); err != nil {
-		// What was there fitted before and fits again.
-		if again := c.moveIn(id, c.arrivalOf(old, oldNominated), was); again != nil {
-			panic("preemption: cannot restore pod " + old.String() + ": " + again.Error())
+		// What was there comes back unchecked: if it was changed in place, it might not pass.
+		back := c.arrivalOf(old, oldNominated)
+		if back.home != nil {
+			back.home.committed = back.home.committed.plus(old.Requests)
 		}
+		c.enter(id, back, was)
 		return err
 	}
 	return nil
@@ -190,8 +192,7 @@ func (c *Cluster) place(key index.Key, a arrival) error {
 // moveIn gives a pod its place on its node, or among those nominated to one. An entry
 // is for the pod already, and stands for nothing yet.
 func (c *Cluster) moveIn(id int32, a arrival, place int) error {
-	// What speaks against it.
-	p, home, nominated := a.pod, a.home, a.nominated
+	p, home := a.pod, a.home
 	if err := c.checkQueue(p); err != nil {
 		return err
 	}
@@ -202,8 +203,13 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 	} else if p.NodeName != "" {
 		return unknownNode(p)
 	}
+	c.enter(id, a, place)
+	return nil
+}
 
-	// It comes, and the engine is told.
+// enter is moveIn once nothing speaks against it. The engine is told.
+func (c *Cluster) enter(id int32, a arrival, place int) {
+	p, home, nominated := a.pod, a.home, a.nominated
 	*c.pods.at(id) = newPodEntry(p)
 	switch {
 	case p.NodeName != "":
@@ -225,7 +231,6 @@ func (c *Cluster) moveIn(id int32, a arrival, place int) error {
 		c.engine.reserve(home, id)
 	}
 	c.enterQueue(id)
-	return nil
 }
 
 // moveOut undoes moveIn and returns the place that the pod had in its list.
@@ -322,6 +327,14 @@ func newPodIndex(size int) podIndex {
 // find returns the number of the pod's entry, none if there is none.
 func (x *podIndex) find(namespace, name string) int32 {
 	return x.names.Find(namespace, name, func(id int32) bool { return x.entries[id].named(namespace, name) })
+}
+
+// numberOf returns the number of one of the cluster's pods, even if it was renamed in place.
+func (x *podIndex) numberOf(p *Pod) int32 {
+	if id := x.find(p.Namespace, p.Name); id != none && x.entries[id].pod == p {
+		return id
+	}
+	return int32(slices.IndexFunc(x.entries, func(e podEntry) bool { return e.pod == p }))
 }
 
 // findKey is find with the key of the names known.

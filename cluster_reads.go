@@ -8,7 +8,13 @@ func (c *Cluster) compiled() *engine { return c.engine }
 
 func (c *Cluster) victimsAt(node int) []*Victim { return c.victimsOn(c.slots[node]) }
 
-func (c *Cluster) indexOf(n *Node) int { return c.byName[n.Name].index }
+// indexOf returns the place of one of the cluster's nodes, even if it was renamed in place.
+func (c *Cluster) indexOf(n *Node) int {
+	if s := c.byName[n.Name]; s != nil && s.node == n {
+		return s.index
+	}
+	return slices.Index(c.nodes, n)
+}
 
 // coveredAt returns the units on a node that budgets cover.
 func (c *Cluster) coveredAt(node int) []*Victim {
@@ -36,7 +42,7 @@ func (c *Cluster) victimOf(p *Pod, on *Node) *Victim {
 // overdrawn reports whether evicting the victim surely violates a budget.
 func (c *Cluster) overdrawn(v *Victim) bool {
 	for _, p := range v.Pods {
-		for _, b := range c.covers.budgets(c.pods.at(c.pods.find(p.Namespace, p.Name)).cover) {
+		for _, b := range c.covers.budgets(c.coverOf(p)) {
 			if b.budget.Allowed <= 0 {
 				return true
 			}

@@ -15,6 +15,8 @@ import (
 // is built changes only in updates, which never run beside queries.
 type topologyIndex struct {
 	terms map[termFile]map[string]*sharedTerm // then by their text
+	// filed says, by pod, where its terms are. The pod may no longer tell, if it was changed in place.
+	filed map[int32][]termPlace
 
 	mu      sync.Mutex
 	labels  map[string]*labelIndex // by key
@@ -25,6 +27,11 @@ type topologyIndex struct {
 type termFile struct {
 	namespace string
 	label
+}
+
+type termPlace struct {
+	file termFile
+	text string
 }
 
 // A sharedTerm is an anti-affinity term that several pods have, such as the replicas of a workload.
@@ -38,7 +45,7 @@ type sharedTerm struct {
 type labelIndex struct {
 	key    string                        // anyLabel lists every pod
 	pods   map[string]map[string][]int32 // by value, then by namespace
-	places []int32                       // by pod: its place in its list
+	places []int32                       // by pod: 1 + its place in its list, zero if it is in none
 }
 
 // anyLabel is not a valid key.
@@ -55,8 +62,9 @@ func (x *topologyIndex) bind(id int32, p *Pod) {
 	for i := range terms {
 		file, text := fileTerm(&terms[i], p.Namespace)
 		if x.terms == nil {
-			x.terms = make(map[termFile]map[string]*sharedTerm)
+			x.terms, x.filed = make(map[termFile]map[string]*sharedTerm), make(map[int32][]termPlace)
 		}
+		x.filed[id] = append(x.filed[id], termPlace{file, text})
 		if x.terms[file] == nil {
 			x.terms[file] = make(map[string]*sharedTerm)
 		}
@@ -70,25 +78,21 @@ func (x *topologyIndex) bind(id int32, p *Pod) {
 // unbind undoes bind.
 func (x *topologyIndex) unbind(id int32, p *Pod) {
 	if len(x.labels) > 0 {
-		for _, l := range x.labels {
-			l.remove(id, p)
-		}
+		// An index that has lost track of the pod is built again when a query needs it.
+		maps.DeleteFunc(x.labels, func(_ string, l *labelIndex) bool { return !l.remove(id, p) })
 	}
-	if len(x.terms) == 0 {
-		return
-	}
-	terms := p.constraints().PodAntiAffinity
-	for i := range terms {
-		file, text := fileTerm(&terms[i], p.Namespace)
-		if shared := x.terms[file][text]; shared != nil {
-			if delete(shared.pods, id); len(shared.pods) == 0 {
-				delete(x.terms[file], text)
+	for _, at := range x.filed[id] {
+		if shared := x.terms[at.file][at.text]; shared != nil {
+			delete(shared.pods, id)
+			if len(shared.pods) == 0 {
+				delete(x.terms[at.file], at.text)
 			}
 		}
-		if len(x.terms[file]) == 0 {
-			delete(x.terms, file)
+		if len(x.terms[at.file]) == 0 {
+			delete(x.terms, at.file)
 		}
 	}
+	delete(x.filed, id)
 }
 
 // fileTerm returns where a term is filed, and a text that only equal terms share.
@@ -135,23 +139,29 @@ func (l *labelIndex) add(id int32, p *Pod) {
 		l.places = append(l.places, make([]int32, missing)...)
 	}
 	list := lists[p.Namespace]
-	l.places[id], lists[p.Namespace] = int32(len(list)), append(list, id)
+	l.places[id], lists[p.Namespace] = int32(len(list)+1), append(list, id)
 }
 
-func (l *labelIndex) remove(id int32, p *Pod) {
-	value, ok := l.valueOf(p)
-	if !ok {
-		return
+// remove reports false if the pod is not where its label says, because that was changed in place.
+func (l *labelIndex) remove(id int32, p *Pod) bool {
+	if int(id) >= len(l.places) || l.places[id] == 0 {
+		return true
 	}
+	value, _ := l.valueOf(p)
 	lists := l.pods[value]
-	list := lists[p.Namespace]
+	list, place := lists[p.Namespace], l.places[id]
 	end := len(list) - 1
-	list[l.places[id]], l.places[list[end]] = list[end], l.places[id]
+	if int(place) > len(list) || list[place-1] != id {
+		return false
+	}
+	list[place-1], l.places[list[end]] = list[end], place
+	l.places[id] = 0
 	if end > 0 {
 		lists[p.Namespace] = list[:end]
 	} else if delete(lists, p.Namespace); len(lists) == 0 {
 		delete(l.pods, value)
 	}
+	return true
 }
 
 // find returns the pods with one of the values in one of the namespaces, or in any if there are none.
@@ -177,6 +187,7 @@ func (x *topologyIndex) cloneTo(k *topologyIndex) {
 	k.terms = cloneValues(x.terms, func(terms map[string]*sharedTerm) map[string]*sharedTerm {
 		return cloneValues(terms, func(t *sharedTerm) *sharedTerm { return &sharedTerm{t.term, t.namespace, maps.Clone(t.pods)} })
 	})
+	k.filed = maps.Clone(x.filed)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	k.labels = cloneValues(x.labels, func(l *labelIndex) *labelIndex {

@@ -17,7 +17,7 @@ func (e *engine) addNode(s *nodeSlot) {
 	e.lazy.refusals.Follow(s.index, len(e.cluster.nodes))
 	e.table.AddNode(e.vector(s.node.Allocatable, s.node.Allocatable[PodCount]))
 	for _, p := range e.cluster.nominated[s.node.Name] {
-		e.hold(s, e.cluster.pods.find(p.Namespace, p.Name), e.requests(p))
+		e.hold(s, e.cluster.pods.numberOf(p), e.requests(p))
 	}
 }
 
