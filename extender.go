@@ -19,7 +19,8 @@ type Extender struct {
 	Ignorable bool
 	// Process is required. It returns the candidates that may stay: nodes left out are
 	// rejected, victims and violations may change. The order it returns is the input
-	// order of the choice. It must not modify what it is given.
+	// order of the choice. It must not modify what it is given. A candidate that then violates
+	// a respected PDB, or a rule between tenants, is dropped.
 	//
 	// From 1.38 on it may be shown a candidate without victims, where the preemptor
 	// fits all filters once this extender's own resources are freed: it may add

@@ -73,7 +73,8 @@ const (
 // ErrGangRelease is returned for a gang in a cluster of a release before 1.37, unless it has
 // [ClusterState.CustomGroups]. Up to 1.35 kube-scheduler does not preempt for groups, and 1.36
 // schedules the whole gang again for every reprieve, which this package does not model.
-var ErrGangRelease = errors.New("preemption for groups is modelled from release 1.37 on; for gangs of a custom scheduler set ClusterState.CustomGroups")
+var ErrGangRelease = errors.New("preemption for groups is modelled from release 1.37 on; " +
+	"for gangs of a custom scheduler set ClusterState.CustomGroups")
 
 // PreemptGroup decides what to evict for a gang:
 //
@@ -86,10 +87,13 @@ var ErrGangRelease = errors.New("preemption for groups is modelled from release 
 //   - Otherwise the planner says where the members go, and which pods have to leave
 //     for it. If fewer than MinCount members can be placed preemption is unhelpful.
 //
-// Victims are units of strictly lower priority, on whatever node, that Eligible
-// accepts; it is asked about the first member. Accept is asked about a plan that evicts: for
-// each node used, with the first member there and all victims of the plan. After a veto
-// [BestPlacement] looks for another plan, and no result is Exact.
+// Victims are units of strictly lower priority, or with AnyPriority of any, on whatever node, that
+// Eligible accepts; it is asked about the first member. Accept is asked about a plan that evicts: for
+// each node used, with the first member there and all victims of the plan. After a veto the
+// planners search for another plan, and also ask Accept about parts of plans, in no order.
+//
+// With [ClusterState.CustomGroups] or tenants, a gang never evicts its own group, takes the place of
+// nominees at the gang's priority, and does not wait on a node that has become infeasible.
 //
 // In a cluster with a [Queue] or an elastic [PodGroup], plans follow the rules and the cost of
 // docs/tenants.md instead, and Trace is not told.
@@ -182,15 +186,21 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		r := result(OutcomeUnhelpful, p.status.Message())
 		r.Code = p.status.Code
 		p.refuse(r)
-		if !q.vetoed {
+		if q.cutShort && !p.exact {
+			r.Reason += "; " + reasonCutShort
+		}
+		if q.upstream || g.minCount() == len(g.Members) {
 			return r, nil
 		}
+
+		// Enough members may fit as it is, where all plans for more were vetoed or illegal.
 		if p, err = q.asIs(); err != nil {
 			return nil, err
 		}
-		if p.exact = false; !p.starts() {
+		if !p.starts() {
 			return r, nil
 		}
+		p.exact = false
 	}
 	o := OutcomePreempt
 	if len(p.victims) == 0 {
@@ -234,7 +244,8 @@ func (g *Gang) validate(c *Cluster) error {
 		return fmt.Errorf("preemption: gang %s: minimum count %d of %d members", g, g.MinCount, len(g.Members))
 	}
 	if g.Required < 0 || g.Required > len(g.Members) {
-		return fmt.Errorf("preemption: gang %s: %d required of %d members: want a number from 0 to that of the members", g, g.Required, len(g.Members))
+		return fmt.Errorf("preemption: gang %s: %d required of %d members: want a number from 0 to that of the members",
+			g, g.Required, len(g.Members))
 	}
 	sum := committed{}
 	seen := make(map[string]bool, len(g.Members))
@@ -246,7 +257,8 @@ func (g *Gang) validate(c *Cluster) error {
 			return err
 		}
 		if first := g.Members[0]; m.Queue != first.Queue {
-			return fmt.Errorf("preemption: gang %s: member %s is in %s, but member %s is in %s: a gang has one queue", g, m, queueName(m.Queue), first, queueName(first.Queue))
+			return fmt.Errorf("preemption: gang %s: member %s is in %s, but member %s is in %s: a gang has one queue",
+				g, m, queueName(m.Queue), first, queueName(first.Queue))
 		}
 		if seen[m.String()] {
 			return fmt.Errorf("preemption: gang %s: member %s is there twice", g, m)
@@ -284,14 +296,14 @@ type gangQuery struct {
 	violating func() (map[*Pod]int, error) // see findViolating
 	problems  map[bool]*gangProblem        // with evictions and without
 
-	domain *domain   // that the planner is asked about
-	rival  *gangPlan // the best plan of the domains before it
+	domain *domain // that an attempt is asked about
 
 	// reclaimable narrows the potential victims while a placer is asked in a cluster with tenants.
 	reclaimable func(*Victim) bool
 
-	noSet       bool // the search over sets found no plan, though its numbers say all
-	vetoed      bool // Accept has refused a plan
+	upstream    bool // the answer is kube-scheduler's own, with its quirks, so it is not checked
+	vetoed      bool // Accept has refused a plan, so it is worth asking while searching
+	cutShort    bool // a search has ended without a plan before it had seen all
 	interrupted bool // the context ended, and a hook went unasked: no plan can be trusted
 }
 
@@ -300,12 +312,20 @@ func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gan
 	if err != nil {
 		return nil, err
 	}
-	q := &gangQuery{Evaluator: e, ctx: ctx, cluster: c, gang: g, ceiling: ceiling(g.Priority, e.AnyPriority), sorted: sorted, domains: c.domainsOf(g.Within)}
+	q := &gangQuery{
+		Evaluator: e, ctx: ctx, cluster: c, gang: g, ceiling: ceiling(g.Priority, e.AnyPriority),
+		sorted: sorted, domains: c.domainsOf(g.Within),
+	}
+	if c.hasTenants() && e.Trace != nil { // a reprieve is a means there, and may not be the plan
+		untraced := *e
+		untraced.Trace, q.Evaluator = nil, &untraced
+	}
 	q.coupled = sync.OnceValue(func() bool { return c.couplesNodes(q.ceiling) })
 	q.odd = sync.OnceValue(func() bool {
 		return slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
 	})
-	q.losses, q.related, q.sizes = sync.OnceValue(q.findLosses), sync.OnceValue(q.findRelated), sync.OnceValue(q.findSizes)
+	q.losses, q.related = sync.OnceValue(q.findLosses), sync.OnceValue(q.findRelated)
+	q.sizes = sync.OnceValue(q.findSizes)
 	q.violating, q.problems = sync.OnceValues(q.findViolating), make(map[bool]*gangProblem)
 	q.tenancy = sync.OnceValue(func() *tenancy {
 		t := e.newTenancy(ctx, c, g.Priority, g.Members...)
@@ -338,17 +358,12 @@ func (q *gangQuery) comparison() func(a, b *Victim) int {
 
 // accepted returns the plan, or a refusal if Accept vetoes it.
 func (q *gangQuery) accepted(p *gangPlan) *gangPlan {
-	if q.Accept == nil || len(p.victims) == 0 || !p.starts() {
+	if !p.starts() {
 		return p
 	}
-	for i, n := range p.nodes {
-		if n == nil || slices.Contains(p.nodes[:i], n) {
-			continue
-		}
-		if status := q.Accept(q.gang.Members[i], n, p.victims); !status.Fits() {
-			q.vetoed = true
-			return q.refusal(status)
-		}
+	if status := q.accepts(q.gang.Members, p.nodes, p.victims); !status.Fits() {
+		q.vetoed = true
+		return q.refusal(status)
 	}
 	return p
 }
@@ -374,7 +389,7 @@ func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 	seen := make(map[*Node]bool)
 	for i, m := range q.gang.Members {
 		n := c.Node(c.nominationOf(m))
-		if n == nil || seen[n] || c.byName[n.Name].leaving == 0 {
+		if n == nil || seen[n] || c.slots[c.indexOf(n)].leaving == 0 {
 			continue
 		}
 		if inVain, err := q.waitsInVain(i, n); err != nil {
@@ -419,7 +434,8 @@ func (q *gangQuery) waitsInVain(member int, n *Node) (bool, error) {
 
 // mayEvict reports whether the gang may evict a unit.
 func (q *gangQuery) mayEvict(v *Victim) bool {
-	if !q.cluster.outranks(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) || q.reclaimable != nil && !q.reclaimable(v) {
+	if !q.cluster.outranks(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) ||
+		q.reclaimable != nil && !q.reclaimable(v) {
 		return false
 	}
 	return q.eligible(v)

@@ -5,10 +5,13 @@ import "slices"
 // BestPlacement is the planner that looks for the placement and the victims that
 // cost least: the most members placed, then the fewest budget violations, the
 // lowest highest priority of a victim, the lowest [Pod.Cost], the smallest priority sum, the
-// fewest pods and the latest start, over all victims together.
+// fewest pods and the latest start, over all victims together. A victim that is terminating
+// adds to none of these; of equal plans, the one that waits for fewer pods wins. So spare a pod
+// that is stuck in termination with Eligible.
 //
 // It is exact, over all placements and all sets of victims, if
 //
+//   - the cluster has no queues or elastic groups; docs/tenants.md says what is exact with them;
 //   - NodeResources is among the filters, and the others that are concerned with a member are
 //     NodePorts or look at the node alone;
 //   - the members are alike to these filters, or the others fit beside the best plan for the
@@ -24,7 +27,8 @@ import "slices"
 //
 // Otherwise, and where pods have a [Pod.Cost], it searches sets of victims for a bounded number
 // of steps, and counts how many members each set makes room for. That mostly finds the best plan,
-// and may miss one. The same input gives the same plan. Either way it is never worse than
+// and may miss one. It does not see what a [PodsFilter] or another custom dry run demands; members
+// are then placed one by one. The same input gives the same plan. Either way it is never worse than
 // GivenPlacement with the same Placer.
 //
 // If the context ends while it searches, it returns the best legal plan so far, which is not
@@ -38,60 +42,47 @@ type BestPlacement struct {
 func (b BestPlacement) placer() Placer { return b.Placer }
 
 func (b BestPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
-	search := func(*gangPlan) (*gangPlan, error) { return q.searchSets(evict, bestSetSteps) }
-	given := func(*gangPlan) (*gangPlan, error) {
-		p, err := GivenPlacement(b).plan(q, evict)
+	return (&gangChain{gangQuery: q, best: true, evict: evict, custom: b.Placer}).run()
+}
+
+// placeAsIs is the attempt to place members without evictions.
+func (c *gangChain) placeAsIs() (finding, error) {
+	domains := c.domains
+	if len(domains) > 1 && c.custom == nil {
+		tooSmall := func(d domain) bool { return c.mostAsIs(d) < c.gang.minCount() }
+		domains = slices.DeleteFunc(slices.Clone(domains), tooSmall)
+	}
+	return found(c.inBestDomain(domains, func(*gangPlan) (*gangPlan, error) {
+		p, err := c.placeInDomain()
 		if err != nil {
 			return nil, err
 		}
-		sortByImportance(p.victims, q.comparison())
-		return p, q.countViolations(p)
-	}
-	switch {
-	case !evict:
-		asIs := func(*gangPlan) (*gangPlan, error) {
-			return q.asIsInBestDomain(b, func() (*gangPlan, error) { return b.asIs(q) })
-		}
-		if q.sorted.local && len(q.sorted.byKind()) == 1 {
-			return asIs(nil)
-		}
-		return q.bestOf(asIs, search)
-	case !q.cluster.hasTenants():
-		return q.bestOf(q.exactly, search, q.byMembers(true), given)
-	}
-
-	// The default planner comes first: it is quick, so there is a plan if the context ends. But
-	// after a veto of its plan no other would be exact.
-	quick := func(*gangPlan) (*gangPlan, error) { return GivenPlacement{}.plan(q, true) }
-	attempts := []gangAttempt{quick, q.exactlyAmongTenants}
-	if q.Accept != nil {
-		slices.Reverse(attempts)
-	}
-	attempts = append(attempts, search, q.byMembers(true))
-	if b.Placer != nil {
-		attempts = append(attempts, given, func(*gangPlan) (*gangPlan, error) {
-			return q.inBestDomain(q.domains, func() (*gangPlan, error) { return q.reclaimAt(b.Placer, true) })
-		})
-	}
-	return q.bestOf(attempts...)
+		return c.withinLimits(p)
+	}))
 }
 
-// asIs places members in the current domain without evictions.
-func (b BestPlacement) asIs(q *gangQuery) (*gangPlan, error) {
-	given := func(*gangPlan) (*gangPlan, error) { return GivenPlacement(b).inDomain(q, false) }
-	if len(q.sorted.byKind()) > 1 {
-		return q.bestOf(given, func(*gangPlan) (*gangPlan, error) {
-			nodes, err := q.firstFit(q.cluster, make([]*Node, len(q.gang.Members)))
-			if err != nil {
-				return nil, err
-			}
-			return q.evictFor(nodes, false)
-		})
+// placeInDomain asks the placer. BestPlacement counts instead where that is exact, and tries the largest
+// members first where they differ.
+func (c *gangChain) placeInDomain() (*gangPlan, error) {
+	alike := len(c.sorted.byKind()) == 1
+	if c.best && alike {
+		if s := newGangSearch(c.gangQuery, c.sorted.commonest()); s != nil {
+			return s.withoutEvictions(), nil
+		}
 	}
-	if s := newGangSearch(q, q.sorted.commonest()); s != nil {
-		return s.withoutEvictions(), nil
+	given, err := c.atPlacement(c.custom, false)
+	if err != nil || !c.best || alike || given.free() {
+		return given, err
 	}
-	return given(nil)
+	nodes, err := c.firstFit(c.cluster, make([]*Node, len(c.gang.Members)))
+	if err != nil {
+		return nil, err
+	}
+	fitted, err := c.evictFor(nodes, false)
+	if err != nil {
+		return nil, err
+	}
+	return c.betterOf(given, fitted), nil
 }
 
 // firstFit puts the members that have no node yet, the largest first, each on the first feasible
@@ -104,20 +95,22 @@ func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
 			p.settle(i, n)
 		}
 	}
-	return p.placeAll(q.ctx, slices.DeleteFunc(q.largestFirst(q.gang.Required), func(i int) bool { return placed[i] != nil }))
+	rest := slices.DeleteFunc(q.largestFirst(q.gang.Required), func(i int) bool { return placed[i] != nil })
+	return p.placeAll(q.ctx, rest)
 }
 
 // exactly is the attempt of the exact search, which is for the commonest kind of members.
-func (q *gangQuery) exactly(*gangPlan) (*gangPlan, error) {
+func (c *gangChain) exactly() (finding, error) {
+	q := c.gangQuery
 	if q.cluster.engine.table.Costly() || !q.sorted.local || q.coupled() {
-		return nil, nil // it adds up priorities, node by node
+		return finding{}, nil // it adds up priorities, node by node
 	}
-	return q.inBestDomain(q.domains, func() (*gangPlan, error) {
+	return found(q.inBestDomain(q.domains, func(rival *gangPlan) (*gangPlan, error) {
 		s := newGangSearch(q, q.sorted.commonest())
 		switch {
 		case s == nil:
 			return q.refusal(Status{Code: Unschedulable}), nil
-		case s.beaten():
+		case s.beaten(rival):
 			p := q.refusal(Status{Code: Unschedulable})
 			p.exact = true
 			return p, nil
@@ -125,53 +118,7 @@ func (q *gangQuery) exactly(*gangPlan) (*gangPlan, error) {
 			return q.accepted(s.best()), nil
 		}
 		return s.beforeOthers()
-	})
-}
-
-// exactlyAmongTenants is the attempt of the searches that can be exact with tenants: in a small
-// cluster, and for one member.
-func (q *gangQuery) exactlyAmongTenants(*gangPlan) (*gangPlan, error) {
-	switch {
-	case q.cluster.small():
-		return q.inBestDomain(q.domains, q.exhaustive)
-	case len(q.gang.Members) == 1:
-		return q.byMembers(true)(nil)
-	}
-	return nil, nil
-}
-
-// A gangAttempt is one way to a plan. It is shown the best plan so far, and may return none.
-type gangAttempt func(soFar *gangPlan) (*gangPlan, error)
-
-// bestOf returns the best plan of some attempts, of equals the first. It stops at one that is
-// exact, and when the context ends.
-func (q *gangQuery) bestOf(attempts ...gangAttempt) (*gangPlan, error) {
-	var best *gangPlan
-	thorough := false
-	for _, attempt := range attempts {
-		p, err := attempt(best)
-		ended := q.ctx.Err() != nil
-		switch {
-		case err != nil && ended && best != nil:
-			return best, nil
-		case err != nil:
-			return nil, err
-		case p == nil:
-		case p.exact || p.free() && !q.vetoed:
-			p.exact = true
-			return p, nil
-		case best == nil || q.better(p, best) || best.unexplained():
-			best = p
-		}
-		if best != nil {
-			thorough = thorough || p != nil && p.thorough
-			best.thorough = thorough
-		}
-		if ended && best != nil {
-			break
-		}
-	}
-	return best, nil
+	}))
 }
 
 // beforeOthers places the members of the search exactly, and then the others. If these need no
@@ -187,7 +134,8 @@ func (s *gangSearch) beforeOthers() (*gangPlan, error) {
 	}
 	view := &laterView{s.cluster, make(map[*Node][]*Pod)}
 	for _, v := range p.victims {
-		view.left[v.Nodes[0]] = slices.DeleteFunc(slices.Clone(s.cluster.PodsOn(v.Nodes[0])), func(pod *Pod) bool { return gone[pod] })
+		n := v.Nodes[0]
+		view.left[n] = slices.DeleteFunc(slices.Clone(s.cluster.PodsOn(n)), func(pod *Pod) bool { return gone[pod] })
 	}
 	var err error
 	if p.nodes, err = s.firstFit(view, p.nodes); err != nil || slices.Contains(p.nodes, nil) {

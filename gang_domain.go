@@ -50,34 +50,20 @@ func (d *domain) has(node int) bool {
 	return found
 }
 
-// asIsInBestDomain is inBestDomain for a plan without evictions.
-func (q *gangQuery) asIsInBestDomain(planner Planner, plan func() (*gangPlan, error)) (*gangPlan, error) {
-	domains := q.domains
-	if len(domains) > 1 && planner.placer() == nil {
-		domains = slices.DeleteFunc(slices.Clone(domains), func(d domain) bool { return q.mostAsIs(d) < q.gang.minCount() })
-	}
-	return q.inBestDomain(domains, func() (*gangPlan, error) {
-		p, err := plan()
-		if err != nil {
-			return nil, err
-		}
-		return q.withinLimits(p)
-	})
-}
-
 // inBestDomain makes each of the domains the current one, and returns the best of their plans, of
-// equals the first. It is exact if all of them are, and they are all that could have one.
-func (q *gangQuery) inBestDomain(domains []domain, plan func() (*gangPlan, error)) (*gangPlan, error) {
-	q.rival = nil
+// equals the first. It is exact if all of them are, and they are all that could have one. Plan is
+// shown the best of the domains before, nil for the first.
+func (q *gangQuery) inBestDomain(domains []domain, plan func(rival *gangPlan) (*gangPlan, error)) (*gangPlan, error) {
+	var best *gangPlan
 	exact := true
 	for i := range domains {
-		if q.rival != nil && q.ctx.Err() != nil {
+		if best != nil && q.ctx.Err() != nil {
 			exact = false
 			break
 		}
 		q.domain = &domains[i]
-		p, err := plan()
-		if err != nil && q.rival != nil && q.ctx.Err() != nil {
+		p, err := plan(best)
+		if err != nil && best != nil && q.ctx.Err() != nil {
 			exact = false
 			break
 		}
@@ -85,26 +71,22 @@ func (q *gangQuery) inBestDomain(domains []domain, plan func() (*gangPlan, error
 			return nil, err
 		}
 		if p.free() && !q.interrupted {
-			p.exact = !q.vetoed // nothing is better
-			return p, nil
+			return p, nil // nothing is better
 		}
-		exact = exact && p.exact
-		if q.rival == nil || q.better(p, q.rival) {
-			q.rival = p
-		}
+		best, exact = q.betterOf(best, p), exact && p.exact
 	}
 	if q.interrupted {
 		return nil, context.Cause(q.ctx)
 	}
-	if q.rival == nil {
+	if best == nil {
 		reason := fmt.Sprintf("no nodes with one value of the label %s have room for enough members", q.gang.Within)
 		if len(q.domains) == 0 {
 			reason = "no node has the label " + q.gang.Within
 		}
-		q.rival = q.refusal(Status{Code: Unschedulable, Reasons: []string{reason}})
+		best = q.refusal(unschedulable(reason))
 	}
-	q.rival.exact = exact && !q.vetoed
-	return q.rival, nil
+	best.exact = exact
+	return best, nil
 }
 
 // mostAsIs bounds how many members a domain takes without evictions, by free resources.

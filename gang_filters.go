@@ -105,7 +105,8 @@ func (f *gangFilters) findAlike(ctx context.Context, view View) error {
 			rejected[i].Set(j, rejects)
 		}
 		k := slices.IndexFunc(firsts, func(k int) bool {
-			return alike(members[k], m) && slices.Equal(rejected[k], rejected[i]) && (f.local || sameLabels(members[k], m, keys))
+			return alike(members[k], m) && slices.Equal(rejected[k], rejected[i]) &&
+				(f.local || sameLabels(members[k], m, keys))
 		})
 		if k < 0 {
 			firsts = append(firsts, i)
@@ -119,7 +120,8 @@ func (f *gangFilters) findAlike(ctx context.Context, view View) error {
 // alike reports whether two pods are the same to the built-in filters that look at one node.
 func alike(a, b *Pod) bool {
 	return a.Priority == b.Priority && maps.Equal(a.Requests, b.Requests) && slices.Equal(a.HostPorts, b.HostPorts) &&
-		maps.Equal(a.NodeSelector, b.NodeSelector) && slices.Equal(a.Tolerations, b.Tolerations) && a.Constraints.equal(b.Constraints)
+		maps.Equal(a.NodeSelector, b.NodeSelector) && slices.Equal(a.Tolerations, b.Tolerations) &&
+		a.Constraints.equal(b.Constraints)
 }
 
 // byKind lists the members of each kind, the kinds in the order of their first members.

@@ -22,8 +22,11 @@ import (
 // that the members' constraints concern are tested. No other pod can be in the way, so the result
 // is the same.
 //
-// In a cluster with tenants and without a Placer, it is the search of [BestPlacement] with fewer
-// steps.
+// The choice of nodes ignores [Pod.Cost] and the evaluator's Compare.
+//
+// Without a Placer it has the search of [BestPlacement], with fewer steps, for what kube-scheduler
+// lacks. With [BudgetsRespected] or Accept that runs if not all members are placed. In a cluster
+// with tenants it runs first, and kube-scheduler's method last.
 type GivenPlacement struct {
 	// Placer places the members. Nil is LeastAllocated with the evaluator's filters.
 	Placer Placer
@@ -32,27 +35,33 @@ type GivenPlacement struct {
 func (g GivenPlacement) placer() Placer { return g.Placer }
 
 func (g GivenPlacement) plan(q *gangQuery, evict bool) (*gangPlan, error) {
-	inDomain := func() (*gangPlan, error) { return g.inDomain(q, evict) }
-	switch {
-	case !evict:
-		return q.asIsInBestDomain(g, inDomain)
-	case !q.cluster.hasTenants():
-		return q.inBestDomain(q.domains, inDomain)
-	case g.Placer != nil:
-		return q.inBestDomain(q.domains, func() (*gangPlan, error) { return q.reclaimAt(g.Placer, false) })
-	}
-	search := func(*gangPlan) (*gangPlan, error) { return q.searchSets(true, defaultSetSteps) }
-	return q.bestOf(search, q.byMembers(false))
+	q.upstream = !q.cluster.hasTenants() && q.Budgets != BudgetsRespected && q.Accept == nil
+	return (&gangChain{gangQuery: q, evict: evict, custom: g.Placer}).run()
 }
 
-// inDomain is kube-scheduler's method in the current domain.
-func (g GivenPlacement) inDomain(q *gangQuery, evict bool) (*gangPlan, error) {
+// asUpstream is the attempt of kube-scheduler's method. For BestPlacement, waiting violates no PDB.
+func (c *gangChain) asUpstream() (finding, error) {
+	return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
+		p, err := c.atPlacement(c.custom, true)
+		if err != nil {
+			return nil, err
+		}
+		if c.best && p.starts() {
+			sortByImportance(p.victims, c.comparison())
+			err = c.countViolations(p)
+		}
+		return c.accepted(p), err
+	}))
+}
+
+// atPlacement is kube-scheduler's method in the current domain.
+func (q *gangQuery) atPlacement(placer Placer, evict bool) (*gangPlan, error) {
 	// The placer sees the cluster that the members would find.
 	var view View = q.cluster
 	if evict || q.gang.Within != "" || q.cluster.beyondUpstream() && len(q.cluster.nominations) > 0 {
 		view = &gangView{q.cluster, q, q.domain.nodes, evict}
 	}
-	nodes, err := q.place(g.Placer, view)
+	nodes, err := q.place(placer, view)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +72,7 @@ func (g GivenPlacement) inDomain(q *gangQuery, evict bool) (*gangPlan, error) {
 		return nil, err
 	}
 	p.given, p.exact = true, !evict && p.placed() == len(nodes)
-	return q.accepted(p), nil
+	return p, nil
 }
 
 // place asks a placer and checks what it says.
@@ -78,14 +87,17 @@ func (q *gangQuery) place(placer Placer, view View) ([]*Node, error) {
 		return nil, fmt.Errorf("preemption: gang %s: placer: %w", q.gang, err)
 	}
 	if len(nodes) != len(q.gang.Members) {
-		return nil, fmt.Errorf("preemption: gang %s: the placer named %d nodes for %d members", q.gang, len(nodes), len(q.gang.Members))
+		return nil, fmt.Errorf("preemption: gang %s: the placer named %d nodes for %d members",
+			q.gang, len(nodes), len(q.gang.Members))
 	}
 	for i, n := range nodes {
 		if n != nil && q.cluster.Node(n.Name) != n {
-			return nil, fmt.Errorf("preemption: gang %s: the placer put %s on node %s, which is not the cluster's", q.gang, q.gang.Members[i], n.Name)
+			return nil, fmt.Errorf("preemption: gang %s: the placer put %s on node %s, which is not the cluster's",
+				q.gang, q.gang.Members[i], n.Name)
 		}
 		if n != nil && !q.domain.has(q.cluster.indexOf(n)) {
-			return nil, fmt.Errorf("preemption: gang %s: the placer put %s on node %s, which its view does not list: the gang is confined by the label %s", q.gang, q.gang.Members[i], n.Name, q.gang.Within)
+			return nil, fmt.Errorf("preemption: gang %s: the placer put %s on node %s, which its view does not list: "+
+				"the gang is confined by the label %s", q.gang, q.gang.Members[i], n.Name, q.gang.Within)
 		}
 	}
 	return nodes, nil
@@ -102,7 +114,7 @@ func (q *gangQuery) evictFor(nodes []*Node, evict bool) (*gangPlan, error) {
 	copy(p.nodes, nodes)
 	for i, n := range nodes {
 		if n == nil {
-			p.refused(i, noNode, Status{Code: Unschedulable, Reasons: []string{"no node was found for " + q.gang.Members[i].String()}})
+			p.refused(i, noNode, unschedulable("no node was found for "+q.gang.Members[i].String()))
 		}
 	}
 
@@ -259,7 +271,8 @@ func (q *gangQuery) traceClassified(violating []Violation) {
 		return
 	}
 	for _, n := range q.cluster.Nodes() {
-		on := slices.DeleteFunc(slices.Clone(violating), func(v Violation) bool { return !slices.Contains(v.Victim.Nodes, n) })
+		elsewhere := func(v Violation) bool { return !slices.Contains(v.Victim.Nodes, n) }
+		on := slices.DeleteFunc(slices.Clone(violating), elsewhere)
 		if len(on) > 0 {
 			q.Trace.Classified(n, on)
 		}

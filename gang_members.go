@@ -11,8 +11,8 @@ import (
 
 // Placing members one by one, each where it adds least to a plan that is legal at every step. That
 // charges a victim to one member although it may make room for many. So it serves only what
-// counting cannot state: custom filters, constraints towards running pods, many kinds of members,
-// Accept and custom placers. It also says why a member has no place.
+// counting cannot state: custom filters, affinity and spread towards running pods, many kinds of
+// members, and custom placers. It also says why a member has no place.
 
 // A memberPlan is a way to do so.
 type memberPlan struct {
@@ -26,38 +26,40 @@ type memberPlan struct {
 // all that matters in its numbers, has found no plan. That is mostly for the reasons.
 const domainsToExplain = 8
 
-// byMembers returns the attempt that places members one by one, unless the plan so far is thorough.
-func (q *gangQuery) byMembers(best bool) gangAttempt {
-	return func(soFar *gangPlan) (*gangPlan, error) {
-		if soFar != nil && soFar.thorough {
-			return nil, nil
-		}
-		domains := q.domains
-		if q.noSet {
+// placingOneByOne returns the attempt that gives each member its best victims, or the first.
+func placingOneByOne(best bool) func(*gangChain) (finding, error) {
+	return func(c *gangChain) (finding, error) {
+		domains := c.domains
+		if c.counted {
 			domains = domains[:min(len(domains), domainsToExplain)]
 		}
-		p, err := q.inBestDomain(domains, func() (*gangPlan, error) {
-			// A launcher that requests nothing governed can reclaim only beside the workers.
-			orders := [][]int{upTo(len(q.gang.Members))}
-			if len(listByFirst(q.sorted.alike)) > 1 {
-				orders = slices.CompactFunc(append(orders, q.largestFirst(q.gang.Required), q.largestFirst(0)), slices.Equal)
-			}
-			var attempts []gangAttempt
-			for _, order := range orders {
-				attempts = append(attempts, func(*gangPlan) (*gangPlan, error) { return q.oneByOne(memberPlan{order: order, best: best}) })
-			}
-			return q.bestOf(append(attempts, func(*gangPlan) (*gangPlan, error) {
-				if !q.vetoed {
-					return nil, nil
-				}
-				return q.oneByOne(memberPlan{order: orders[len(orders)-1], best: best, steered: true})
-			})...)
-		})
-		if err == nil && len(domains) < len(q.domains) {
-			p.exact = p.exact && p.free()
+		p, err := c.inBestDomain(domains, func(*gangPlan) (*gangPlan, error) { return c.inEachOrder(best) })
+		if err == nil && len(domains) < len(c.domains) {
+			p.exact = false
 		}
-		return p, err
+		return found(p, err)
 	}
+}
+
+// inEachOrder returns the best plan of some orders of the members, in the current domain: a launcher
+// that requests nothing governed can reclaim only beside the workers. After a veto the last order is
+// tried again with Accept.
+func (q *gangQuery) inEachOrder(best bool) (leader *gangPlan, err error) {
+	orders := [][]int{upTo(len(q.gang.Members))}
+	if len(listByFirst(q.sorted.alike)) > 1 {
+		orders = slices.CompactFunc(append(orders, q.largestFirst(q.gang.Required), q.largestFirst(0)), slices.Equal)
+	}
+	for i := 0; i < len(orders) || i == len(orders) && q.vetoed; i++ {
+		p, err := q.oneByOne(memberPlan{order: orders[min(i, len(orders)-1)], best: best, steered: i == len(orders)})
+		switch {
+		case err != nil && leader != nil && q.ctx.Err() != nil:
+			return leader, nil
+		case err != nil || p.exact || p.free():
+			return p, err
+		}
+		leader = q.betterOf(leader, p)
+	}
+	return leader, nil
 }
 
 // largestFirst returns so many first members and then the others, each by compareSizes.
@@ -105,7 +107,8 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	t, p := q.tenancy(), q.newPlan()
 	defer t.plan.Clear()
 	p.given = way.at != nil
-	exact := way.best && len(way.order) == 1 && way.at == nil && q.cluster.hasTenants()
+	// For one member the search sees every plan, unless victims on other nodes could make room.
+	complete := len(way.order) == 1 && way.at == nil && !way.steered && q.sorted.local
 	failed := none // the member before, if it found no node
 	for _, i := range way.order {
 		nodes := q.domain.indices
@@ -125,12 +128,13 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 		if err := step.cheapest(nodes); err != nil {
 			return nil, err
 		}
-		exact = exact && !step.cut && !t.narrowed()
+		complete = complete && !step.cut && !t.narrowed()
 		if step.node != nil {
 			p.nodes[i], failed = step.node, none
 			t.plan.Reset(step.evictions)
 			continue
 		}
+		q.cutShort = q.cutShort || step.cut || t.gaveUp()
 		status, err := step.whyNot(nodes)
 		if err != nil {
 			return nil, err
@@ -142,7 +146,7 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	if q.ctx.Err() != nil {
 		return nil, context.Cause(q.ctx)
 	}
-	p.exact = exact
+	p.exact = complete && (!p.starts() || way.best && q.cluster.hasTenants()) // else violations count as upstream's
 	if !p.starts() {
 		return p, nil
 	}

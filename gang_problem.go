@@ -12,20 +12,22 @@ import (
 )
 
 // A gangProblem is a gang's decision in the numbers of internal/victimset. The commonest kind of
-// members are the workers. The dimensions are the engine's that members request, and a last one
-// for what a node has once: the workers' host ports, or the place of a worker that repels the others.
+// members are the workers. The dimensions are the engine's that members request, then one for each
+// repulsion, and a last one for the workers' host ports, which a node has once.
 type gangProblem struct {
-	query   *gangQuery
-	numbers victimset.Problem
-	search  *victimset.Search
-	worker  int   // the first of them
-	dims    []int // the engine's
-	ports   []HostPort
-	shape   gangShape
-	nodes   []int   // by node of the problem: its index in the cluster
-	ofNode  []int32 // the reverse; none for a node that no member can go to
+	query                *gangQuery
+	numbers              victimset.Problem
+	search               *victimset.Search
+	worker               int   // the first of them
+	dims                 []int // the engine's
+	ports                []HostPort
+	shape                gangShape
+	repulsions, ruledOut []repulsion // those that are dimensions, and those beyond the bounds
+	nodes                []int       // by node of the problem: its index in the cluster
+	ofNode               []int32     // the reverse; none for a node that no member can go to
 	// complete says that the numbers rule out no plan that the filters allow.
 	complete bool
+	steered  bool // the search asks Accept at every step
 
 	// By unit. That of a plain pod is made when the search first asks: most are never looked at.
 	evictions []*eviction
@@ -33,8 +35,9 @@ type gangProblem struct {
 	violating map[*Pod]int // nil unless violations are counted as upstream does
 }
 
-// mostOthers bounds the members that are not workers: the search places these one by one.
-const mostOthers = 64
+// mostOthers bounds the members that are not workers: the search places these one by one, and its first
+// pass alone takes members × nodes.
+const mostOthers = 1024
 
 // problem returns the gang's problem, nil if counting cannot state it.
 func (q *gangQuery) problem(evict bool) (*gangProblem, error) {
@@ -50,7 +53,8 @@ func (q *gangQuery) problem(evict bool) (*gangProblem, error) {
 
 func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
 	workers := slices.MaxFunc(listByFirst(q.sorted.alike), func(a, b []int) int {
-		constrained := func(kind []int) bool { return q.gang.Members[kind[0]].Constraints != nil } // only the workers' constraints are counted
+		// Of affinity and spread, only the workers' are counted.
+		constrained := func(kind []int) bool { return q.gang.Members[kind[0]].Constraints != nil }
 		return cmp.Or(len(a)-len(b), compareBools(constrained(a), constrained(b)))
 	})
 	if !q.sorted.resources || len(q.gang.Members)-len(workers) > mostOthers {
@@ -74,7 +78,10 @@ func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
 		return nil, err
 	}
 	g.complete = g.shape.complete && len(q.gang.Members)-len(workers) <= 1
-	g.numbers.Worker, g.numbers.Respect = g.request(worker), q.Budgets == BudgetsRespected
+	if err := g.findRepulsions(); err != nil {
+		return nil, err
+	}
+	g.numbers.Worker, g.numbers.Respect = g.request(g.worker), q.Budgets == BudgetsRespected
 	if err := g.addNodes(); err != nil {
 		return nil, err
 	}
@@ -88,15 +95,15 @@ func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
 }
 
 // request returns what a member takes of a node.
-func (g *gangProblem) request(m *Pod) []int64 {
-	var amounts []int64
+func (g *gangProblem) request(member int) (amounts []int64) {
+	q, m := g.query, g.query.gang.Members[member]
 	for _, dim := range g.dims {
-		amounts = append(amounts, g.query.cluster.engine.amount(m, dim))
+		amounts = append(amounts, q.cluster.engine.amount(m, dim))
 	}
-	if clashes(g.ports, m.HostPorts) > 0 || g.shape.repelsOnNode(m) {
-		return append(amounts, 1)
+	for _, r := range g.repulsions {
+		amounts = append(amounts, r.request(m, q.sorted.alike[member]))
 	}
-	return append(amounts, 0)
+	return append(amounts, g.holdsPort(m))
 }
 
 // addNodes adds the nodes of all domains, with what is free beside the nominated pods.
@@ -114,7 +121,7 @@ func (g *gangProblem) addNodes() error {
 				return err
 			}
 			node := victimset.Node{Free: g.freeOn(c.slots[i])}
-			if !rejected {
+			if !rejected && !g.repelled(g.worker, i) {
 				node.Most, node.Zone = g.shape.place(i)
 			}
 			for _, d := range beyond {
@@ -142,6 +149,9 @@ func (g *gangProblem) freeOn(s *nodeSlot) []int64 {
 		}
 		free = append(free, amount)
 	}
+	for _, r := range g.repulsions {
+		free = append(free, r.free(s.index, held))
+	}
 	once := int64(1)
 	if len(g.ports) > 0 {
 		for _, p := range slices.Concat(s.pods, held) {
@@ -153,7 +163,8 @@ func (g *gangProblem) freeOn(s *nodeSlot) []int64 {
 
 func (g *gangProblem) holdsPort(p *Pod) int64 { return int64(min(clashes(g.ports, p.HostPorts), 1)) }
 
-// addUnits adds what the gang may evict. Pods on other nodes than the problem's may free quota.
+// addUnits adds what the gang may evict. Pods on other nodes than the problem's may free quota, or
+// repel members.
 func (g *gangProblem) addUnits() (err error) {
 	q, c, t := g.query, g.query.cluster, g.query.tenancy()
 	if !c.hasTenants() && q.Budgets == BudgetsAsUpstream && c.budgets.count() > 0 {
@@ -165,14 +176,13 @@ func (g *gangProblem) addUnits() (err error) {
 	defer t.plan.Clear()
 	t.request(+1, q.gang.Members...)
 	t.survey()
-	g.complete = g.complete && !t.narrowed()
 	g.reserve()
 	seen := make(map[*groupUnit]bool)
 	for node := range c.nodes {
 		if q.ctx.Err() != nil {
 			return context.Cause(q.ctx)
 		}
-		if g.ofNode[node] == none && len(c.queues.list) == 0 {
+		if g.ofNode[node] == none && len(c.queues.list) == 0 && len(g.repulsions) == 0 {
 			continue
 		}
 		for i, x := range c.engine.table.Residents(node, 0) {
@@ -203,7 +213,8 @@ func (g *gangProblem) reserve() {
 		}
 	}
 	pods += 2 * len(c.unitOf)
-	p.Units, p.Shares, p.Amounts = make([]victimset.Unit, 0, pods), make([]victimset.Share, 0, pods), make([]int64, 0, pods*len(p.Worker))
+	p.Units, p.Shares = make([]victimset.Unit, 0, pods), make([]victimset.Share, 0, pods)
+	p.Amounts = make([]int64, 0, pods*len(p.Worker))
 	g.evictions, g.pods = make([]*eviction, 0, pods), make([]int32, 0, pods)
 }
 
@@ -219,11 +230,14 @@ func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
 	if !leaving {
 		u = g.unitOfPod(x, access)
 	}
-	if g.ofNode[node] != none {
+	if len(g.repulsions) > 0 && g.blocks(c.pods.at(x.Ref).pod) {
+		g.addShares(NewPodVictim(c.pods.at(x.Ref).pod, c.nodes[node]))
+	} else if g.ofNode[node] != none {
 		p.Shares = append(p.Shares, victimset.Share{Unit: int32(len(p.Units)), Node: g.ofNode[node]})
 		for _, dim := range g.dims {
 			p.Amounts = append(p.Amounts, c.engine.table.Request(node, i, dim))
 		}
+		p.Amounts = append(p.Amounts, make([]int64, len(g.repulsions))...)
 		once := int64(0)
 		if len(g.ports) > 0 {
 			once = g.holdsPort(c.pods.at(x.Ref).pod)
@@ -268,25 +282,36 @@ func (g *gangProblem) addGroup(evictions []*eviction) {
 	p.Surplus = append(p.Surplus, int64(surplus))
 }
 
-// addShares adds what the next unit frees on each of its nodes.
+// addShares adds what the next unit frees on each of its nodes, and on those that it repels members from.
 func (g *gangProblem) addShares(v *Victim) {
 	c, p := g.query.cluster, &g.numbers
 	shares := make(map[int32]int)
-	for k, pod := range v.Pods {
-		node := g.ofNode[c.indexOf(v.Nodes[k])]
+	free := func(index, dimension int, amount int64) {
+		node := g.ofNode[index]
 		if node == none {
-			continue
+			return
 		}
 		if _, known := shares[node]; !known {
 			shares[node] = len(p.Amounts)
 			p.Shares = append(p.Shares, victimset.Share{Unit: int32(len(p.Units)), Node: node})
 			p.Amounts = append(p.Amounts, make([]int64, len(p.Worker))...)
 		}
-		amounts := p.Amounts[shares[node]:]
+		p.Amounts[shares[node]+dimension] += amount
+	}
+	for k, pod := range v.Pods {
+		on := c.indexOf(v.Nodes[k])
 		for d, dim := range g.dims {
-			amounts[d] += c.engine.amount(pod, dim)
+			free(on, d, c.engine.amount(pod, dim))
 		}
-		amounts[len(g.dims)] += g.holdsPort(pod)
+		free(on, len(p.Worker)-1, g.holdsPort(pod))
+		for i, r := range g.repulsions {
+			if r.blockers[pod] == 0 || r.conflicts.ofNode[on] == noDomain {
+				continue
+			}
+			for _, index := range r.nodes[r.conflicts.ofNode[on]] {
+				free(index, len(g.dims)+i, r.blockers[pod]*r.room)
+			}
+		}
 	}
 }
 
@@ -331,14 +356,19 @@ func (g *gangProblem) solve(members []int, steps int, anyPlan bool) (best propos
 	slices.SortStableFunc(others, func(a, b int) int { return q.compareSizes(b, a) })
 	r.Workers = len(workers)
 	for _, i := range others {
-		r.Others = append(r.Others, victimset.Member{Request: g.request(q.gang.Members[i]), Allowed: g.allows(i)})
+		r.Others = append(r.Others, victimset.Member{Request: g.request(i), Allowed: g.allows(i)})
 	}
-	if len(q.cluster.queues.list) > 0 || q.Eligible != nil {
-		r.Quota = reclaim.Quota{Plan: t.plan, Eviction: g.eviction, Worker: q.cluster.quotaOf(q.gang.Members[g.worker])}
+	rules := reclaim.Quota{Plan: t.plan, Eviction: g.eviction, Worker: q.cluster.quotaOf(q.gang.Members[g.worker])}
+	switch {
+	case g.steered:
+		r.Quota = steeredQuota{rules, q}
+	case len(q.cluster.queues.list) > 0 || q.Eligible != nil:
+		r.Quota = rules
 	}
 	for _, r.Zones = range g.shape.zonesFor(r.Workers) {
 		plan, found := g.search.Solve(r)
-		if !found || ok && plan.Cost.Compare(best.cost) >= 0 {
+		spared := func(unit int32) bool { return g.eviction(unit) == nil } // only if it was changed in place
+		if !found || slices.ContainsFunc(plan.Victims, spared) || ok && plan.Cost.Compare(best.cost) >= 0 {
 			continue
 		}
 		best, ok = proposal{nodes: make([]*Node, len(q.gang.Members)), cost: plan.Cost}, true
@@ -368,9 +398,12 @@ func (g *gangProblem) allows(member int) func(node int32) bool {
 		if !asked && q.ctx.Err() == nil {
 			s := q.cluster.slots[g.nodes[node]]
 			rejected, _ := q.sorted.rejects(member, s.node)
-			tooSmall := slices.ContainsFunc(beyond, func(d demand) bool { return d.amount > s.node.Allocatable[d.name] })
-			portTaken := q.sorted.ports && len(ports) > 0 && slices.ContainsFunc(s.pods, func(p *Pod) bool { return clashes(ports, p.HostPorts) > 0 })
-			allowed = !rejected && !tooSmall && !portTaken
+			tooSmall := slices.ContainsFunc(beyond, func(d demand) bool {
+				return d.amount > s.node.Allocatable[d.name]
+			})
+			portTaken := q.sorted.ports && len(ports) > 0 &&
+				slices.ContainsFunc(s.pods, func(p *Pod) bool { return clashes(ports, p.HostPorts) > 0 })
+			allowed = !rejected && !tooSmall && !portTaken && !g.repelled(q.sorted.alike[member], s.index)
 			known[node] = allowed
 		}
 		return allowed

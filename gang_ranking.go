@@ -152,7 +152,8 @@ func (r *ranking) condemn(node int) {
 		}
 		for _, share := range r.units[x.unit].shares {
 			if j, listed := slices.BinarySearch(r.indices, share.slot.index); listed && j != node {
-				r.nodes[j].set(slices.DeleteFunc(slices.Clone(r.nodes[j].survivors), func(o loss) bool { return o.unit == x.unit }))
+				same := func(o loss) bool { return o.unit == x.unit }
+				r.nodes[j].set(slices.DeleteFunc(slices.Clone(r.nodes[j].survivors), same))
 			}
 		}
 	}

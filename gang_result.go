@@ -90,12 +90,14 @@ func (r *GangResult) GraceLeft(now time.Time) time.Duration { return graceLeft(r
 // node. The text is for reading; its form may change.
 func (r *GangResult) Explain() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "gang %s: priority %d, %s, at least %d to place\n", r.Gang, r.Gang.Priority, plural(len(r.Gang.Members), "member"), r.Gang.minCount())
+	fmt.Fprintf(&b, "gang %s: priority %d, %s, at least %d to place\n",
+		r.Gang, r.Gang.Priority, plural(len(r.Gang.Members), "member"), r.Gang.minCount())
 	switch r.Outcome {
 	case OutcomeFits:
 		b.WriteString("nothing needs evicting\n")
 	case OutcomePreempt:
-		fmt.Fprintf(&b, "%s evicted, %s%s; ", plural(len(r.Delete)+len(r.Terminating), "pod"), plural(r.Violations, "budget violation"), costing(r.Victims...))
+		fmt.Fprintf(&b, "%s evicted, %s%s; ", plural(len(r.Delete)+len(r.Terminating), "pod"),
+			plural(r.Violations, "budget violation"), costing(r.Victims...))
 		switch {
 		case r.Exact:
 			b.WriteString("no placement of as many members costs less\n")
@@ -124,7 +126,8 @@ func (r *GangResult) Explain() string {
 		}
 		for _, v := range r.Victims {
 			if slices.Contains(v.Nodes, n) {
-				fmt.Fprintf(&b, "  loses %s, priority %d%s%s\n", v.describe(), v.Priority, inQueue(v.Pods[0]), costing(v))
+				fmt.Fprintf(&b, "  loses %s, priority %d%s%s\n",
+					v.describe(), v.Priority, inQueue(v.Pods[0]), costing(v))
 			}
 		}
 	}
@@ -180,7 +183,6 @@ type gangPlan struct {
 	victims    []*Victim
 	violations int
 	exact      bool
-	thorough   bool   // the search over sets knew all that matters: placing one by one would do no better
 	given      bool   // what a given placement costs
 	status     Status // why no more members could be placed
 }

@@ -59,7 +59,8 @@ func newGangSearch(q *gangQuery, members []int) *gangSearch {
 	if !ok {
 		return nil
 	}
-	s := &gangSearch{gangQuery: q, members: members, unsorted: q.odd(), table: c.compiled().table, demands: demands, avail: make([]int64, len(demands))}
+	s := &gangSearch{gangQuery: q, members: members, unsorted: q.odd(), table: c.compiled().table,
+		demands: demands, avail: make([]int64, len(demands))}
 	if f.ports {
 		s.ports = wantedPorts(model)
 	}
@@ -262,8 +263,7 @@ func (s *gangSearch) leaveOut(p *gangPlan, from int) {
 // beaten reports whether a domain before this one has a better plan for sure: it places all members
 // without a violation, and here they need victims of a higher priority, or of the same and a
 // greater sum.
-func (s *gangSearch) beaten() bool {
-	r := s.rival
+func (s *gangSearch) beaten(r *gangPlan) bool {
 	if r == nil || r.placed() < len(r.nodes) || r.violations > 0 || len(r.victims) == 0 {
 		return false
 	}

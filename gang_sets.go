@@ -17,41 +17,33 @@ const (
 	bestSetSteps    = 300_000
 )
 
-// searchSets returns the plan of that search, nil if it has none or the dry runs reject it. Without
-// evict it has no victims.
-func (q *gangQuery) searchSets(evict bool, steps int) (*gangPlan, error) {
-	problem, err := q.problem(evict)
-	if problem == nil || err != nil {
-		return nil, err
+// searchingSets returns the attempt of that search. If it is steered, Accept is asked about every set
+// on the way, as if it refused more victims wherever it refuses fewer.
+func searchingSets(steps int, steered bool) func(*gangChain) (finding, error) {
+	return func(c *gangChain) (finding, error) {
+		problem, err := c.problem(c.evict)
+		if problem == nil || err != nil {
+			return finding{}, err
+		}
+		problem.steered = steered
+		return c.searchSets(problem, steps)
 	}
+}
 
+// searchSets finds no plan if the search has none, or the dry runs reject its proposal.
+func (q *gangQuery) searchSets(problem *gangProblem, steps int) (finding, error) {
 	// If not all members can be placed, those are left out that are optional and largest.
 	order := q.largestFirst(q.gang.Required)
 	optional := order[q.gang.Required:]
 	slices.SortStableFunc(optional, q.compareSizes)
-	count := len(order)
-	found, ok := problem.solve(order, steps, false)
-	if least := q.gang.minCount(); !ok && least < count {
-		count = least - 1 + sort.Search(count-least, func(more int) bool {
-			members := order[:least+more]
-			plan, possible := problem.solve(members, steps/8, true)
-			if possible {
-				found, ok = plan, true
-			}
-			return !possible
-		})
-		if ok {
-			if plan, possible := problem.solve(order[:count], steps, false); possible && plan.cost.Compare(found.cost) <= 0 {
-				found = plan
-			}
-		}
-	}
-	q.noSet = evict && !ok && problem.complete
-	if !ok {
-		return nil, context.Cause(q.ctx)
+	proposed, count := problem.solveForMost(order, steps)
+	counted := problem.complete && !problem.steered
+	if count == 0 {
+		q.cutShort = q.cutShort || problem.search.GaveUp()
+		return finding{proof: provedIf(counted)}, context.Cause(q.ctx)
 	}
 	p := q.newPlan()
-	copy(p.nodes, found.nodes)
+	copy(p.nodes, proposed.nodes)
 	reason := noRoom
 	if q.ctx.Err() != nil {
 		reason = "the search was cut short"
@@ -59,35 +51,76 @@ func (q *gangQuery) searchSets(evict bool, steps int) (*gangPlan, error) {
 	for _, i := range order[count:] {
 		p.refused(i, reason, unschedulable(reason))
 	}
+	defer q.outlastContext()()
+	p, err := q.confirm(p, proposed.evictions)
+	if err != nil || !p.starts() {
+		return finding{}, err
+	}
+	if p.free() {
+		return finding{p, provedBest}, nil
+	}
+	differs := func(i int) bool { return q.sorted.alike[i] != q.sorted.alike[optional[0]] }
+	return finding{p, provedIf(counted && (count == len(order) || !slices.ContainsFunc(optional, differs)))}, nil
+}
 
-	// The built-in filters take little time, so a plan that was found in time is kept.
-	if ctx := q.ctx; q.sorted.builtin {
-		q.setContext(context.WithoutCancel(ctx))
-		defer q.setContext(ctx)
+func provedIf(counted bool) proof {
+	if counted {
+		return provedCounted
 	}
-	if p, err = q.confirm(p, found.evictions); err != nil || !p.starts() {
-		return nil, err
+	return provedNothing
+}
+
+// solveForMost returns a proposal for as many of the first members as it finds one for, and their
+// number; zero if that is too few. It bisects the number with quick searches for any plan.
+func (g *gangProblem) solveForMost(order []int, steps int) (best proposal, count int) {
+	if all, ok := g.solve(order, steps, false); ok {
+		return all, len(order)
 	}
-	sameKind := !slices.ContainsFunc(optional, func(i int) bool { return q.sorted.alike[i] != q.sorted.alike[optional[0]] })
-	p.thorough = problem.complete && (count == len(order) || sameKind)
-	return p, nil
+	least := g.query.gang.minCount()
+	sort.Search(len(order)-least, func(more int) bool {
+		plan, ok := g.solve(order[:least+more], steps/8, true)
+		if ok {
+			best, count = plan, least+more
+		}
+		return !ok
+	})
+	if count == 0 {
+		return best, 0
+	}
+	if plan, ok := g.solve(order[:count], steps, false); ok && plan.cost.Compare(best.cost) <= 0 {
+		best = plan
+	}
+	return best, count
+}
+
+// A steeredQuota also allows only the victims that Accept does.
+type steeredQuota struct {
+	reclaim.Quota
+	query *gangQuery
+}
+
+func (s steeredQuota) Allows(unit int32) bool {
+	q, t := s.query, s.query.tenancy()
+	if !s.Quota.Allows(unit) || q.ctx.Err() != nil {
+		return false
+	}
+	next := t.victim(s.Eviction(unit))
+	victims := append(make([]*Victim, 0, len(t.plan.Evictions)+1), next)
+	for _, e := range t.plan.Evictions {
+		victims = append(victims, t.victim(e))
+	}
+	return q.Accept(q.gang.Members[0], next.Nodes[0], victims).Fits()
 }
 
 // noRoom is why a member is left out where others are placed.
 const noRoom = "no node has room for more members"
-
-func (q *gangQuery) setContext(ctx context.Context) { q.ctx, q.tenancy().ctx = ctx, ctx }
 
 // confirm completes a placement by those of some evictions that it needs. It returns a refusal if
 // the filters, the rules between tenants or Accept reject that.
 func (q *gangQuery) confirm(p *gangPlan, evictions []*eviction) (*gangPlan, error) {
 	t := q.tenancy()
 	defer t.plan.Clear()
-	for i, n := range p.nodes {
-		if n != nil {
-			t.request(+1, q.gang.Members[i])
-		}
-	}
+	t.request(+1, p.members()...)
 	t.plan.Reset(evictions)
 	if b := t.plan.Breach(); b.Found() {
 		return q.refusal(t.breachStatus(b)), nil
@@ -96,7 +129,8 @@ func (q *gangQuery) confirm(p *gangPlan, evictions []*eviction) (*gangPlan, erro
 	if err != nil || !status.Fits() {
 		return q.refusal(status), err
 	}
-	s := reclaim.Search{Plan: t.plan, Cluster: t, Room: tenantRoom{t, q.trialOf(p.nodes, runs, t.victimsOf(evictions))}}
+	room := tenantRoom{t, q.trialOf(p.nodes, runs, t.victimsOf(evictions))}
+	s := reclaim.Search{Plan: t.plan, Cluster: t, Room: room}
 	s.Minimize()
 	if s.Err != nil {
 		return nil, s.Err

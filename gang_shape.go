@@ -11,16 +11,15 @@ import (
 // A gangShape is what the workers' constraints mean for counting. Three shapes can be counted:
 //
 //   - workers that are attracted by each other, or by a launcher, go to one domain with it;
-//   - workers that repel each other go one to a node, or one to a zone;
+//   - workers that repel each other from a zone go one to each;
 //   - a spread that counts the workers bounds how many go to each zone.
 //
-// Constraints towards running pods rule nodes out as things stand, whatever evictions would change.
+// Affinity towards running pods rules nodes out as things stand. Other anti-affinity is a [repulsion].
 type gangShape struct {
 	worker   *Pod
 	affinity *preparedAffinity // nil: none is concerned with a worker
 	spread   *preparedSpread
 	together []*domains // of which the workers share one
-	onNode   []podTerm  // by which a worker repels others from its node
 	zones    *domains   // nil: none
 	skew     *spread    // of the zones; nil if each takes one worker
 	counted  []bool     // by zone: it counts for the skew
@@ -59,16 +58,9 @@ func (s *gangShape) readAffinity(p *preparedAffinity, t topology, members []*Pod
 		s.complete = false
 	}
 	for _, term := range p.antiAffinity {
-		switch d := t.domains(term.key); {
-		case !term.matches(s.worker):
-		case d.perNode():
-			s.onNode = append(s.onNode, term)
-		case s.zones == nil:
+		if d := t.domains(term.key); term.matches(s.worker) && !d.perNode() && s.zones == nil {
 			s.zones = d
 		}
-	}
-	for _, c := range slices.Concat(p.conflicts[:]...) {
-		s.complete = s.complete && c.total == 0
 	}
 }
 
@@ -92,11 +84,6 @@ func (s *gangShape) readSpread(p *preparedSpread, nodes []*Node) {
 
 // perNode reports whether every node is a domain of its own, as by its host name.
 func (d *domains) perNode() bool { return len(d.numbers) == len(d.ofNode) }
-
-// repelsOnNode reports whether a member cannot share a node with a worker.
-func (s *gangShape) repelsOnNode(m *Pod) bool {
-	return slices.ContainsFunc(s.onNode, func(t podTerm) bool { return t.matches(m) })
-}
 
 // split returns the nodes of the gang's domains, divided further where workers attract each other.
 func (s *gangShape) split(list []domain) (parts [][]int) {
@@ -135,14 +122,10 @@ func (s *gangShape) place(node int) (most int, zone int32) {
 	return math.MaxInt, zone
 }
 
-// rejects reports whether running pods, or the lack of them, keep a worker off a node.
+// rejects reports whether a node lacks the running pods that attract a worker.
 func (s *gangShape) rejects(node int) bool {
 	unattracted := func(a domainCounts) bool { return a.at(a.ofNode[node]) == 0 }
-	if s.together == nil && slices.ContainsFunc(s.affinity.attractors, unattracted) {
-		return true
-	}
-	repelled := func(c *conflicts) bool { return c.at(c.ofNode[node]) > 0 }
-	return slices.ContainsFunc(s.affinity.conflicts[ownTerms], repelled) || slices.ContainsFunc(s.affinity.conflicts[theirTerms], repelled)
+	return s.together == nil && slices.ContainsFunc(s.affinity.attractors, unattracted)
 }
 
 // zonesFor returns the bounds on zones that are worth a search for so many workers. Under a spread
@@ -153,14 +136,21 @@ func (s *gangShape) zonesFor(workers int) (choices [][]victimset.Zone) {
 	case s.zones == nil:
 		return [][]victimset.Zone{nil}
 	case s.skew == nil:
-		return [][]victimset.Zone{append([]victimset.Zone{{Most: workers}}, slices.Repeat([]victimset.Zone{{Most: 1}}, len(s.zones.numbers))...)}
+		single := slices.Repeat([]victimset.Zone{{Most: 1}}, len(s.zones.numbers))
+		return [][]victimset.Zone{append([]victimset.Zone{{Most: workers}}, single...)}
 	case len(s.skew.levels) == 0: // with fewer domains than MinDomains the floor is zero
 		zones, _, _ := s.zonesAt(0)
 		return [][]victimset.Zone{zones}
 	}
 	lowest := int(s.skew.levels[0].pods)
-	from := lowest + sort.Search(workers, func(i int) bool { _, _, most := s.zonesAt(lowest + i); return most >= workers })
-	to := lowest + sort.Search(workers+1, func(i int) bool { _, least, _ := s.zonesAt(lowest + i); return least > workers }) - 1
+	from := lowest + sort.Search(workers, func(i int) bool {
+		_, _, most := s.zonesAt(lowest + i)
+		return most >= workers
+	})
+	to := lowest + sort.Search(workers+1, func(i int) bool {
+		_, least, _ := s.zonesAt(lowest + i)
+		return least > workers
+	}) - 1
 	for _, floor := range slices.Compact([]int{to, (from + to) / 2, from}) {
 		zones, _, _ := s.zonesAt(floor)
 		choices = append(choices, zones)
@@ -173,7 +163,8 @@ func (s *gangShape) zonesAt(floor int) (zones []victimset.Zone, least, most int)
 	zones = make([]victimset.Zone, 1+len(s.counted))
 	for z, pods := range s.skew.counts {
 		if s.counted[z] {
-			zones[z+1] = victimset.Zone{Least: max(floor-int(pods), 0), Most: max(floor+int(s.skew.constraint.MaxSkew)-int(pods), 0)}
+			least := floor - int(pods)
+			zones[z+1] = victimset.Zone{Least: max(least, 0), Most: max(least+int(s.skew.constraint.MaxSkew), 0)}
 			least, most = least+zones[z+1].Least, most+zones[z+1].Most
 		}
 	}

@@ -148,7 +148,8 @@ func (s *gangSearch) leastSum(top int64) int64 {
 				list = list[:0]
 				for _, x := range g.items {
 					if missing > 0 && x.Amounts[d] > 0 {
-						list = append(list, reclaim.Offer{Cost: score.Plan{Top: math.MinInt32, Sum: x.Cost.Sum}, Amount: x.Amounts[d]})
+						cost := score.Plan{Top: math.MinInt32, Sum: x.Cost.Sum}
+						list = append(list, reclaim.Offer{Cost: cost, Amount: x.Amounts[d]})
 					}
 				}
 				least, _ := list.Least(max(missing, 1))
@@ -242,7 +243,8 @@ type evictable struct {
 func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 	g, dims := &s.buffer, len(s.demands)
 	*g = evictable{items: g.items[:0], refs: g.refs[:0], sizes: g.sizes[:0], forced: g.forced[:0], slab: g.slab[:0],
-		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...), lack: g.lack, cost: cover.Nothing}
+		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...),
+		lack: g.lack, cost: cover.Nothing}
 	for i, x := range s.table.Residents(n.index, s.firstUpTo(n, top)) {
 		if s.top(n, &x) > top || !s.goes(n, &x) {
 			// It stays: above the top, or a budget or Eligible forbids it. If it has one of

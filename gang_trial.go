@@ -53,6 +53,10 @@ func (q *gangQuery) startRun(i int, nodes []*Node, gone []*Victim) (fitTest, err
 		return fitTest{}, &StepError{Step: "begin", Node: n.Name, Err: err}
 	}
 
+	if !q.upstream {
+		withoutQuirks(run)
+	}
+
 	// First the victims go, wherever they run: a filter may look at all nodes.
 	test := fitTest{node: n, run: run, nominated: q.holding(m, n)}
 	for _, v := range gone {
@@ -69,7 +73,7 @@ func (q *gangQuery) startRun(i int, nodes []*Node, gone []*Victim) (fitTest, err
 
 	// Then the members before this one are there, which have passed their own tests.
 	for j, on := range nodes[:i] {
-		if on == nil {
+		if on == nil || on != n && q.sorted.local {
 			continue
 		}
 		if err := test.addMember(q.gang.Members[j], on); err != nil {

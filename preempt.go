@@ -45,8 +45,16 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 			return nil, err
 		}
 	}
-	r.Budgets = e.Budgets
+	e.sign(c, r)
 	return r, e.contrast(ctx, c, preemptor, r)
+}
+
+// sign adds to a result what it was decided under. With tenants the arbiter knows of its searches.
+func (e *Evaluator) sign(c *Cluster, r *Result) {
+	r.Budgets = e.Budgets
+	if r.Outcome == OutcomeUnhelpful && r.Reason == "" && e.Victims == VictimsBest && !r.Exact && !c.hasTenants() {
+		r.Reason = reasonCutShort
+	}
 }
 
 // preemptFew decides without evaluating every node, and reports false where that cannot be done.
@@ -78,7 +86,7 @@ func (e *Evaluator) Examine(ctx context.Context, c *Cluster, preemptor *Pod) (*E
 		return nil, err
 	}
 	e.settleBest(ctx, c, x)
-	x.Budgets = e.Budgets
+	e.sign(c, &x.Result)
 	x.replay(e.Trace)
 	return x, e.contrast(ctx, c, preemptor, &x.Result)
 }

@@ -34,8 +34,10 @@ type arbiter interface {
 	overLimit() Status
 	// selectOn finds a legal plan for a node, given a fit test with every pod in place.
 	selectOn(test *fitTest, node int, prepared Prepared) (Selection, error)
-	// legal reports whether victims that an extender has chosen keep the rules.
+	// legal reports whether victims that an extender has chosen keep the rules and respected PDBs.
 	legal(victims []*Victim) bool
+	// passes is the last check of a candidate of selectOn, given a fresh fit test.
+	passes(k *Candidate, test *fitTest) (bool, error)
 	// keeps reports whether rule 7 lets a nominee of lower priority keep its place.
 	keeps(nominee *Pod) bool
 	orders() []Order
@@ -94,20 +96,23 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 		if x.Candidates, err = extend(ctx, q.Extenders, q.preemptor, q.cluster, x.Candidates); err != nil {
 			return nil, err
 		}
-		if q.tenants != nil {
-			x.Candidates = slices.DeleteFunc(x.Candidates, func(k *Candidate) bool { return !q.tenants.legal(k.Victims) })
+		if q.placeholder {
+			x.Candidates = slices.DeleteFunc(x.Candidates, func(k *Candidate) bool { return !q.legal(k) })
 		}
 	}
 	orders := q.orders()
 	if q.tenants != nil {
 		orders = q.tenants.orders()
 	}
-	best, decidedBy, err := pickOneNode(ctx, x.Candidates, orders)
+	best, decidedBy, err := q.pick(ctx, orders)
 	if err != nil {
 		return nil, err
 	}
 	if best == nil {
 		x.Result = Result{Outcome: OutcomeUnhelpful, Reason: ReasonNoCandidate}
+		if !q.placeholder {
+			return x, x.failures() // of the last check
+		}
 		return x, nil
 	}
 	x.Result = q.cluster.preempt(q.preemptor, best)
@@ -116,6 +121,52 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 		x.DecidedBy = orders[decidedBy].Name
 	}
 	return x, nil
+}
+
+// legal holds an extender's answer against the protections. Its fit is trusted, as upstream does.
+func (q *query) legal(k *Candidate) bool {
+	if q.tenants != nil {
+		return q.tenants.legal(k.Victims)
+	}
+	return q.respects(q.cluster, k.Victims).Fits()
+}
+
+// respects names the respected PDBs that victims would violate. It fits if there are none.
+func (e *Evaluator) respects(c *Cluster, victims []*Victim) Status {
+	if e.Budgets != BudgetsRespected {
+		return Status{}
+	}
+	return c.protectedBy(victims)
+}
+
+// pick returns the best candidate that passes the last check, and drops the better ones.
+func (q *query) pick(ctx context.Context, orders []Order) (best *Candidate, decidedBy int, err error) {
+	x := &q.examination
+	for {
+		best, decidedBy, err = pickOneNode(ctx, x.Candidates, orders)
+		if best == nil || err != nil || q.tenants == nil || q.placeholder {
+			return best, decidedBy, err
+		}
+		r := &x.Nodes[q.cluster.indexOf(best.Node)]
+		var passes bool
+		if passes, r.Err = q.passes(best, &r.FilterRuns); passes {
+			return best, decidedBy, nil
+		}
+		r.Candidate = nil
+		x.Candidates = slices.DeleteFunc(x.Candidates, func(k *Candidate) bool { return k == best })
+	}
+}
+
+// passes is the last check of a candidate in a cluster with tenants.
+func (q *query) passes(k *Candidate, runs *int) (bool, error) {
+	run, err := q.prepared.Begin(k.Node)
+	if err != nil {
+		return false, &StepError{Step: "begin", Node: k.Node.Name, Err: err}
+	}
+	defer finish(run)
+	withoutQuirks(run)
+	test := q.testOn(k.Node, run, runs)
+	return q.tenants.passes(k, &test)
 }
 
 // extended reports whether an extender is interested in the preemptor.

@@ -198,7 +198,8 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 		if leaving {
 			cost = score.Free
 		}
-		b.add(u.members[0], boundItem{cost, access, none}, func(dim int) int64 { return c.engine.table.Request(node, i, dim) })
+		request := func(dim int) int64 { return c.engine.table.Request(node, i, dim) }
+		b.add(u.members[0], boundItem{cost, access, none}, request)
 		return
 	}
 	for _, id := range u.members {
@@ -216,7 +217,8 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 
 // addPod adds a plain pod. Only such a pod has a borrower: rule 6 puts back less of a group than it
 // frees.
-func (b *nodeBounds) addPod(id int32, access reclaim.Access, cost score.Plan, leaving bool, request func(dim int) int64) {
+func (b *nodeBounds) addPod(id int32, access reclaim.Access, cost score.Plan, leaving bool,
+	request func(dim int) int64) {
 	t, item := b.tenancy, boundItem{cost, access, none}
 	q, _ := t.cluster.queueOf(id)
 	switch {

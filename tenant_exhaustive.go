@@ -15,7 +15,16 @@ import (
 // tried on a node, or an eviction tried.
 const exhaustiveSteps = 30_000_000
 
+// stepsToPrepare is what a test counts for where filters look across nodes, and so are prepared again
+// for it. That is more than it takes: most of such a search is permutations of one placement.
+const stepsToPrepare = 2_000
+
 var errOutOfSteps = errors.New("the search ran out of steps")
+
+// allPlans is the attempt for a small cluster with tenants.
+func (c *gangChain) allPlans() (finding, error) {
+	return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) { return c.exhaustive() }))
+}
 
 // exhaustive goes through all plans: the most members first, for each set of members every set of
 // victims that could be the best, and for each of those the placements. If the steps run out it
@@ -61,10 +70,11 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 		return nil, err
 	}
 	t.plan.Clear()
+	q.cutShort = q.cutShort || err != nil
 	if !best.Found { // placing one by one has the reasons
 		explained, failure := q.oneByOne(memberPlan{order: upTo(len(p.nodes)), best: true})
 		if failure == nil {
-			explained.exact = err == nil && !explained.starts() && !q.vetoed
+			explained.exact = err == nil && !explained.starts()
 		}
 		return explained, failure
 	}
@@ -137,7 +147,8 @@ func (a *anyPlacement) begin() error {
 			if err != nil {
 				return &StepError{Step: "begin", Node: n.Name, Err: err}
 			}
-			a.tests[n] = append(a.tests[n], kindTest{members[0], fitTest{node: n, run: run, nominated: q.holding(m, n)}})
+			test := fitTest{node: n, run: run, nominated: q.holding(m, n)}
+			a.tests[n] = append(a.tests[n], kindTest{members[0], test})
 		}
 	}
 	return nil
@@ -246,9 +257,10 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	}
 	if q.sorted.local {
 		tests := a.tests[n]
-		return tests[slices.IndexFunc(tests, func(t kindTest) bool { return t.kind == q.sorted.kinds[member] })].passes()
+		ofKind := func(t kindTest) bool { return t.kind == q.sorted.kinds[member] }
+		return tests[slices.IndexFunc(tests, ofKind)].passes()
 	}
-	a.steps -= 20 // which is about what beginning a dry run takes
+	a.steps -= stepsToPrepare
 	a.nodes[member] = n
 	test, err := q.startRun(member, a.nodes, a.gone)
 	a.nodes[member] = nil

@@ -34,24 +34,60 @@ func (q *gangQuery) withinLimits(p *gangPlan) (*gangPlan, error) {
 	return p, nil
 }
 
-// reclaimAt finds legal victims for the members on the nodes of a custom placer. The placer is
-// shown the current domain without the pods that the whole gang might evict.
-func (q *gangQuery) reclaimAt(placer Placer, best bool) (*gangPlan, error) {
+// amongReclaimable calls try while the gang's potential victims are only those that the whole gang
+// might evict without earning a claim first. That is what a placer is shown as gone.
+func (q *gangQuery) amongReclaimable(try func() error) error {
 	t := q.tenancy()
 	t.request(+1, q.gang.Members...)
 	t.survey()
+	t.plan.Clear()
 	q.reclaimable = func(v *Victim) bool {
-		p := v.Pods[0]
-		queue, _ := t.plan.Tree().Find(p.Queue)
-		amounts := q.cluster.quotaOf(v.Pods...)
-		access := t.plan.Access(queue, t.plan.Tree().Governs(amounts), v.Priority < q.gang.Priority)
+		tree := t.plan.Tree()
+		queue, _ := tree.Find(v.Pods[0].Queue)
+		access := t.plan.Access(queue, tree.Governs(q.cluster.quotaOf(v.Pods...)), v.Priority < q.gang.Priority)
 		return access <= reclaim.Own || len(runningPart(v).Pods) == 0
 	}
-	at, err := q.place(placer, &gangView{q.cluster, q, q.domain.nodes, true})
-	q.reclaimable = nil
-	t.plan.Clear()
-	if err != nil {
-		return nil, err
+	defer func() { q.reclaimable = nil }()
+	return try()
+}
+
+// reclaimingAtPlacer returns the attempt that finds legal victims, the best or the first, for the
+// members on the nodes of a custom placer.
+func reclaimingAtPlacer(best bool) func(*gangChain) (finding, error) {
+	return func(c *gangChain) (finding, error) {
+		return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
+			var at []*Node
+			err := c.amongReclaimable(func() (err error) {
+				at, err = c.place(c.custom, &gangView{c.cluster, c.gangQuery, c.domain.nodes, true})
+				return err
+			})
+			if err != nil {
+				return nil, err
+			}
+			return c.oneByOne(memberPlan{order: upTo(len(at)), at: at, best: best})
+		}))
 	}
-	return q.oneByOne(memberPlan{order: upTo(len(at)), at: at, best: best})
+}
+
+// asUpstreamIfLegal is the attempt of kube-scheduler's method with tenants. It knows no quota, but
+// every filter and victims on any node, so a queue that changes no rule loses no plan.
+func (c *gangChain) asUpstreamIfLegal() (finding, error) {
+	p, err := c.inBestDomain(c.domains, func(*gangPlan) (p *gangPlan, err error) {
+		err = c.amongReclaimable(func() (err error) {
+			p, err = c.atPlacement(nil, true)
+			return err
+		})
+		if err != nil || !p.starts() {
+			return p, err
+		}
+		evictions, ok := c.tenancy().evictionsFor(p.victims)
+		if !ok {
+			return c.refusal(Status{Code: Unschedulable}), nil
+		}
+		return c.confirm(p, evictions)
+	})
+	if err != nil || !p.starts() {
+		return finding{}, err // the searches have the better reasons
+	}
+	return finding{plan: p}, nil
 }

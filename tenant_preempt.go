@@ -13,7 +13,7 @@ import (
 
 // podArbiter is the [arbiter] for one pod in a cluster with tenants.
 type podArbiter struct {
-	fixed   *tenancy  // never searched with, so that workers may read it
+	fixed   *tenancy  // used before and after the workers, which may read it
 	workers sync.Pool // of *tenancy
 	limit   Status
 	goal    searchGoal
@@ -35,11 +35,12 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 		t.survey()
 		return t
 	}
-	a := &podArbiter{fixed: begin(), goal: searchGoal{steps: firstPlanSteps}}
+	a := &podArbiter{fixed: begin(), goal: searchGoal{steps: firstPlanSteps, trySets: true}}
 	a.workers.New = func() any { return begin() }
 	a.limit = a.fixed.breachStatus(a.fixed.plan.OverLimit())
 	if e.Victims == VictimsBest {
-		a.goal = searchGoal{comparePlans(criteria), !slices.Equal(criteria, best.Default), bestPlanSteps}
+		a.goal.compare, a.goal.steps = comparePlans(criteria), bestPlanSteps
+		a.goal.reordered = !slices.Equal(criteria, best.Default)
 	}
 	return a
 }
@@ -48,10 +49,24 @@ func (a *podArbiter) overLimit() Status { return a.limit }
 
 func (a *podArbiter) keeps(nominee *Pod) bool { return a.fixed.kept[nominee] }
 
+// selectOn searches a node. After a veto it searches again, asking Accept on the way. If that finds
+// nothing it returns the vetoed victims, for the caller to learn the reason.
 func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selection, error) {
 	t := a.workers.Get().(*tenancy)
 	s := t.searchNode(test, node, prepared, a.goal)
-	selection, err := Selection{Exact: !s.Cut && !t.narrowed()}, s.Err
+	exact, unanswered := !s.Cut && !t.narrowed(), s.Cut && !s.Found
+	steered := a.goal
+	steered.accept = func(list []*eviction) bool {
+		return t.evaluator.Accept(t.preemptor, test.node, t.victimsOf(list)).Fits()
+	}
+	if t.evaluator.Accept != nil && s.Err == nil && s.Found && len(s.Best) > 0 && !steered.accept(s.Best) {
+		again := t.searchNode(test, node, prepared, steered)
+		exact, unanswered = false, again.Cut && !again.Found
+		if again.Found || again.Err != nil {
+			s = again
+		}
+	}
+	selection, err := Selection{Exact: exact}, s.Err
 	if s.Found {
 		selection.Victims, selection.Violations = t.victimsOf(s.Best), int(s.Cost.Violations)
 	} else if err == nil {
@@ -60,7 +75,7 @@ func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selec
 	if err = cmp.Or(err, t.Err()); err != nil {
 		return Selection{}, err
 	}
-	if s.Cut && !s.Found {
+	if unanswered {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		a.cut = append(a.cut, node)
@@ -135,7 +150,8 @@ func (t *tenancy) orders() (list []Order) {
 		}
 		list = append(list, by(o.Name, func(a, b score.Plan) int { return compareBy(builtin[0], a, b) }))
 		if builtin[0] == best.Top {
-			list = append(list, by("fewest groups ended", func(a, b score.Plan) int { return cmp.Compare(a.Ended, b.Ended) }))
+			ended := func(a, b score.Plan) int { return cmp.Compare(a.Ended, b.Ended) }
+			list = append(list, by("fewest groups ended", ended))
 		}
 	}
 	at := 0
@@ -147,14 +163,18 @@ func (t *tenancy) orders() (list []Order) {
 	return append(slices.Insert(list, at, own), waits)
 }
 
-// legal reports whether evicting exactly the pods of these victims keeps rules 2 to 7.
-func (a *podArbiter) legal(victims []*Victim) bool {
-	t := a.workers.Get().(*tenancy)
-	defer a.workers.Put(t)
-	evictions, ok := t.evictionsFor(victims)
-	t.plan.Reset(evictions)
-	defer t.plan.Reset(nil)
-	return ok && !t.plan.Breach().Found()
+func (a *podArbiter) legal(victims []*Victim) bool { return a.fixed.permitted(victims).Fits() }
+
+func (a *podArbiter) passes(k *Candidate, test *fitTest) (bool, error) {
+	t := a.fixed
+	return t.check("the search on a node", []*Pod{t.preemptor}, []*Node{k.Node}, k.Victims, func() (Status, error) {
+		for _, v := range k.Victims {
+			if err := test.remove(v); err != nil {
+				return Status{}, err
+			}
+		}
+		return test.fits()
+	})
 }
 
 // complete adds to a result what only the queues know: who had borrowed, which nominees yield, and
@@ -254,10 +274,16 @@ func (a *podArbiter) bestNode(f *fastSearch) *Result {
 		}
 		cost := a.fixed.costOf(k.Victims...)
 		cost.Violations, cost.Cost = int64(k.Violations), score.Total{}
-		if d := order(cost, least); d < 0 {
+		if !mayWin(cost) {
+			continue
+		}
+		switch passes, err := f.passes(k, &f.filterRuns); {
+		case err != nil:
+			f.fail(err)
+		case passes && order(cost, least) < 0:
 			leaders, least = append(leaders[:0], k), cost
 			bounds.beat(cost)
-		} else if d == 0 {
+		case passes:
 			leaders = append(leaders, k)
 		}
 	}

@@ -43,12 +43,12 @@ type nodeSearch struct {
 }
 
 // searchNode looks for a plan in which a member fits on a node, beside the evictions so far. The
-// test has every bound pod in place; it is left with those evictions removed. Without compare the
-// first plan will do.
+// test has every bound pod in place; it is left with those evictions removed.
 func (t *tenancy) searchNode(test *fitTest, node int, prepared Prepared, goal searchGoal) *nodeSearch {
 	s := &nodeSearch{tenancy: t, test: test, node: node}
 	s.Plan, s.Cluster, s.Nearby = t.plan, t, t.on(node)
-	s.Compare, s.Reordered, s.Steps = goal.compare, goal.reordered, goal.steps
+	s.Compare, s.Reordered, s.Accept = goal.compare, goal.reordered, goal.accept
+	s.Steps, s.TrySets = goal.steps, goal.trySets
 	if t.cluster.small() {
 		s.Steps = smallClusterSteps
 	}
@@ -84,6 +84,8 @@ type searchGoal struct {
 	compare   func(a, b score.Plan) int // nil: the first plan will do
 	reordered bool                      // compare is not the default order
 	steps     int
+	trySets   bool                   // once they run out
+	accept    func([]*eviction) bool // nil: any victims will do
 }
 
 // addLack adds a dimension of the node, if the member lacks some of it beside the nominees.
@@ -194,7 +196,8 @@ func (t *tenancy) describe(b reclaim.Breach) string {
 		resource = tree.Resources()[b.Resource]
 	}
 	over := func(what string) string {
-		return fmt.Sprintf("%s would be over its %s of %s by %s", queue, what, resource, formatAmount(resource, b.Excess))
+		return fmt.Sprintf("%s would be over its %s of %s by %s",
+			queue, what, resource, formatAmount(resource, b.Excess))
 	}
 	switch {
 	case b.Rule == reclaim.Limit:

@@ -269,9 +269,9 @@ type leaf struct {
 func (p *Plan) leaf(q int) *leaf {
 	l := &p.leaves[q]
 	if l.side == nil && q != p.Queue {
-		l.side, l.height = p.use.Side(q, p.Queue), len(p.path)-1
-		if shared := p.use.Parent(l.side[len(l.side)-1]); shared != quota.None {
-			l.height = slices.Index(p.path, shared) - 1
+		l.side = p.use.Side(q, p.Queue)
+		for l.height+1 < len(p.path) && !p.use.Contains(p.path[l.height+1], q) {
+			l.height++
 		}
 	}
 	return l

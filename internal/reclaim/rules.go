@@ -329,6 +329,7 @@ type Borrowing struct {
 }
 
 // Borrowings lists the queues on the sides of some foreign leaves that were over in an asked resource.
+// A GPU team is always over in the cpu that it does not name, so that is listed only if nothing else is.
 func (p *Plan) Borrowings(leaves []int) (list []Borrowing) {
 	var seen []int
 	for _, leaf := range leaves {
@@ -337,11 +338,22 @@ func (p *Plan) Borrowings(leaves []int) (list []Borrowing) {
 				break
 			}
 			seen = append(seen, q)
+			var counted, others []Borrowing
 			for r := range p.requested {
-				if excess := p.before.OverWithout(p.nominated, q, r); p.Asked(r) && excess > 0 {
-					list = append(list, Borrowing{q, r, score.Saturated(p.use.Guarantee(q, r), excess)})
+				excess := p.before.OverWithout(p.nominated, q, r)
+				b := Borrowing{q, r, score.Saturated(p.use.Guarantee(q, r), excess)}
+				switch {
+				case !p.Asked(r) || excess <= 0:
+				case p.use.Counted(q, p.requested, r):
+					counted = append(counted, b)
+				default:
+					others = append(others, b)
 				}
 			}
+			if len(counted) == 0 {
+				counted = others
+			}
+			list = append(list, counted...)
 		}
 	}
 	return list

@@ -26,9 +26,14 @@ type Search struct {
 	Compare func(a, b score.Plan) int
 	// Reordered says that under Compare a further victim may improve a plan's start.
 	Reordered bool
+	// Accept, if not nil, may refuse the victims of a plan. It is also asked about the sets on the way
+	// there, as if it refused more victims wherever it refuses fewer.
+	Accept func(victims []*Eviction) bool
 	// Steps are left. One is an eviction tried, or about 64 looked at in a list: the sets of victims
 	// are exponentially many, and a decision may search every node.
 	Steps int
+	// TrySets gives the search over sets a try if the steps run out. A gang has had that already.
+	TrySets bool
 	Result
 
 	missing []int64     // parallel to Lacks, with the plan's victims gone
@@ -96,7 +101,7 @@ func (s *Search) Run() {
 	if !s.done() {
 		s.extend()
 	}
-	if s.Cut && !s.done() {
+	if s.Cut && s.TrySets && !s.done() {
 		s.searchSets()
 	}
 }
@@ -240,7 +245,11 @@ func (s *Search) admits(e *Eviction) bool {
 	if guarded && s.Guarded == nil {
 		s.Guarded = append(slices.Clone(s.Plan.Evictions), e)
 	}
-	return !guarded
+	if guarded || s.Accept == nil {
+		return !guarded
+	}
+	s.spend(len(s.Plan.Evictions))
+	return !s.stopped() && s.Accept(append(slices.Clone(s.Plan.Evictions), e))
 }
 
 // add evicts one more victim, in the place of the single pods of a group that it ends. If the rules
@@ -284,7 +293,8 @@ func (s *Search) extend() {
 	case s.short():
 		s.branch(s.twiceFirst(helpers, unmet), s.usable)
 	case unmet.Found():
-		s.branch(s.Cluster.Pool(unmet.Queue), func(e *Eviction) bool { return s.usable(e) && s.Plan.Fixes(e, unmet) > 0 })
+		helps := func(e *Eviction) bool { return s.usable(e) && s.Plan.Fixes(e, unmet) > 0 }
+		s.branch(s.Cluster.Pool(unmet.Queue), helps)
 	case s.passes():
 		s.record()
 	default:
@@ -458,7 +468,7 @@ func (s *Search) record() {
 	}
 	cost := s.Plan.Price(s.Cluster)
 	better := !s.Found || s.Compare(cost, s.Cost) < 0
-	if s.Err == nil && better {
+	if s.Err == nil && better && (s.Accept == nil || s.Accept(s.Plan.Evictions)) {
 		s.Found, s.Best, s.Cost = true, slices.Clone(s.Plan.Evictions), cost
 	}
 	s.adopt(plan)

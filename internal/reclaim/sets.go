@@ -88,6 +88,9 @@ const (
 // requests what is missing.
 func (s *Search) searchSets() {
 	units := s.candidates()
+	if s.Found && len(units) > len(s.Nearby) {
+		return // a whole queue's pods are too many to search on every node, only to improve a plan
+	}
 	rules := Quota{s.Plan, func(unit int32) *Eviction { return units[unit] }, s.Plan.requested}
 	request := victimset.Request{Workers: 1, Quota: rules, Steps: setSteps, Stop: s.stopped}
 	plan, found := victimset.New(s.problem(units)).Solve(request)

@@ -41,7 +41,8 @@ const (
 // price returns what a unit would add to the price of the victims.
 func (s *Search) price(unit int32) float64 {
 	u := &s.problem.Units[unit]
-	price := float64(u.Cost.Sum+u.Cost.Pods+u.Cost.Waits) + float64(u.Cost.Cost.Capped())*priceOfCost + float64(u.Cost.Ended)*priceOfEnding
+	price := float64(u.Cost.Sum+u.Cost.Pods+u.Cost.Waits) + float64(u.Cost.Cost.Capped())*priceOfCost +
+		float64(u.Cost.Ended)*priceOfEnding
 	if s.mostViolations > 0 {
 		price += float64(s.addedViolations(u)) * priceOfViolation
 	}
@@ -198,7 +199,7 @@ func (s *Search) reprieve(noise float64) {
 	deficit := s.deficit()
 	for _, x := range order {
 		s.release(x.unit)
-		if s.deficit() > deficit || s.overdrawn() {
+		if s.deficit() > deficit || s.needs(x.unit) {
 			s.take(x.unit)
 		}
 	}
@@ -260,8 +261,10 @@ func (s *Search) complete(candidates []move, nodes []int32, noise float64) attem
 		s.fill(candidates, noise)
 		s.reprieve(noise)
 	}
-	for member := range s.others {
-		s.placeOther(member, nodes, noise)
+	for member, node := range s.others {
+		if node == nowhere {
+			s.placeOther(member, nodes, noise)
+		}
 	}
 	s.fill(candidates, noise)
 	s.reprieve(noise)

@@ -134,12 +134,10 @@ func (s *Search) nodesOf(list []move) (nodes []int32) {
 	return nodes
 }
 
-// ruin takes the other members off their nodes, and releases some victims: single ones, or all on
-// a node. Every other time it adds a unit that no ratio would have chosen.
+// ruin releases some victims, single ones or all on a node, and takes other members off their nodes.
+// Every other time it adds a unit that no ratio would have chosen.
 func (s *Search) ruin(all []move) {
-	for member := range s.others {
-		s.put(member, nowhere)
-	}
+	defer s.unplace()
 	wholeNodes := s.random.IntN(2) == 0
 	for range 1 + s.random.IntN(2<<s.random.IntN(4)) {
 		if len(s.victims) == 0 {
@@ -153,6 +151,29 @@ func (s *Search) ruin(all []move) {
 	}
 	if s.random.IntN(2) == 0 {
 		s.force(s.draw(all))
+	}
+}
+
+// unplace takes other members off their nodes. Placing many again would take a round's steps and undo
+// what earlier rounds gained, so mostly only those move whose room is gone, and all on a node or two.
+func (s *Search) unplace() {
+	const few = 4
+	moving := slices.Clone(s.others) // their nodes
+	if len(s.others) > few && s.random.IntN(8) > 0 {
+		moving = moving[:0]
+		for range s.random.IntN(3) {
+			moving = append(moving, s.others[s.random.IntN(len(s.others))])
+		}
+		for member, node := range s.others {
+			if s.overdraws(member) {
+				moving = append(moving, node)
+			}
+		}
+	}
+	for member, node := range s.others {
+		if slices.Contains(moving, node) {
+			s.put(member, nowhere)
+		}
 	}
 }
 

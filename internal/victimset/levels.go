@@ -33,10 +33,14 @@ func (s *Search) Solve(r Request) (Plan, bool) {
 	s.others, s.zoneSlots = slices.Repeat([]int32{nowhere}, len(r.Others)), make([]int, len(r.Zones))
 	best := s.bestLevel()
 	if best.deficit > 0 {
+		s.gaveUp = s.gaveUp || best.deficit < failed.deficit
 		return Plan{}, false
 	}
 	return s.plan(best), true
 }
+
+// GaveUp reports whether some request got no plan although the sums of a domain left one possible.
+func (s *Search) GaveUp() bool { return s.gaveUp }
 
 // failed is worse than any attempt.
 var failed = attempt{deficit: math.MaxInt64}
@@ -243,7 +247,9 @@ func (s *Search) couldDo(domain []int32) bool {
 		}
 		s.reach[node] = s.fitting(node, s.need)
 		s.setSlots(node, s.reach[node])
-		unplaced = slices.DeleteFunc(unplaced, func(m Member) bool { return !lacks(s.need, m.Request) && m.Allowed(node) })
+		unplaced = slices.DeleteFunc(unplaced, func(m Member) bool {
+			return !lacks(s.need, m.Request) && m.Allowed(node)
+		})
 	}
 	return s.missingSlots() == 0 && len(unplaced) == 0
 }

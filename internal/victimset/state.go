@@ -47,6 +47,7 @@ type Search struct {
 
 	random *rand.Rand
 	steps  int
+	gaveUp bool    // in some request, a domain that could do by its sums got no plan
 	need   []int64 // scratch
 }
 
@@ -148,16 +149,25 @@ func (s *Search) shortfall() int64 {
 
 func (s *Search) deficit() int64 { return int64(s.missingSlots())*Slot + s.shortfall() }
 
-// overdrawn reports whether another member is on a node that has too little for it.
-func (s *Search) overdrawn() bool {
-	for i, node := range s.others {
-		if node == nowhere {
-			continue
+// overdraws reports whether another member is on a node that has too little for it.
+func (s *Search) overdraws(member int) bool {
+	if s.others[member] == nowhere {
+		return false
+	}
+	for d, free := range s.freeOn(s.others[member]) {
+		if free < 0 && s.request.Others[member].Request[d] > 0 {
+			return true
 		}
-		for d, free := range s.freeOn(node) {
-			if free < 0 && s.request.Others[i].Request[d] > 0 {
-				return true
-			}
+	}
+	return false
+}
+
+// needs reports whether a unit that was released leaves another member too little.
+func (s *Search) needs(unit int32) bool {
+	for member, node := range s.others {
+		runsThere := func(share Share) bool { return share.Node == node }
+		if slices.ContainsFunc(s.sharesOf(unit), runsThere) && s.overdraws(member) {
+			return true
 		}
 	}
 	return false

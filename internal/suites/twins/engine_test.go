@@ -1,7 +1,6 @@
 package twins
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"math"
@@ -10,6 +9,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 	"example.com/preemption/preemptiontest"
@@ -125,6 +125,7 @@ func holdAgainstTwin(t failer, w *world.World, count func(fast bool, outcome str
 
 type failer interface {
 	Helper()
+	Errorf(format string, args ...any)
 	Fatalf(format string, args ...any)
 }
 
@@ -138,8 +139,8 @@ func compareTwins(t failer, e *preemption.Evaluator, c *preemption.Cluster, p *p
 	if twin.Compare == nil && len(c.Queues()) == 0 { // with tenants a custom order is another one
 		twin.Compare = preemption.CompareImportance // so that victims do not come from its rows
 	}
-	fast, errFast := e.Preempt(context.Background(), c, p)
-	slow, errSlow := twin.Preempt(context.Background(), c, p)
+	fast, errFast := e.Preempt(fixture.Strict(t), c, p)
+	slow, errSlow := twin.Preempt(fixture.Strict(t), c, p)
 	if a, b := world.Decision(fast, errFast), world.Decision(slow, errSlow); a != b {
 		t.Fatalf("%s\npreemptor %+v\nengine: %s\n  twin: %s", world.Describe(c), *p, a, b)
 	}
