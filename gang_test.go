@@ -29,7 +29,7 @@ func TestBestPlacementIsBest(t *testing.T) {
 	count := make(map[string]int)
 	fixture.ForGangs(t, size.Of(400, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		e := fixture.GangEvaluator(w)
-		r, err := e.PreemptGroup(context.Background(), c, g, preemption.BestPlacement{})
+		r, err := e.PreemptGroup(fixture.Strict(t), c, g, preemption.BestPlacement{})
 		if err != nil {
 			t.Fatalf("%v", err)
 		}

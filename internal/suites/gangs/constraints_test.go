@@ -65,7 +65,7 @@ func TestShapesShareAVictim(t *testing.T) {
 	} {
 		g := workers(4, 2)
 		constrain(g, constraints)
-		if r := legalPlan(t, t.Context(), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
+		if r := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
 			t.Errorf("%s: want the group evicted:\n%s", name, r.Explain())
 		}
 	}
@@ -76,7 +76,7 @@ func TestShapesShareAVictim(t *testing.T) {
 		m.Constraints = &preemption.Constraints{PodAffinity: towardsJob("rack")}
 	}
 	g.Members[0].Labels, g.Members[0].Requests = jobSelector().MatchLabels, nil
-	if r := legalPlan(t, t.Context(), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
+	if r := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
 		t.Errorf("with a launcher: want the group evicted:\n%s", r.Explain())
 	}
 }
@@ -102,7 +102,7 @@ func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 		if r.Outcome == preemption.OutcomePreempt {
 			preempted++
 		}
-		if best := legalPlan(t, t.Context(), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); placed(best) < placed(r) {
+		if best := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); placed(best) < placed(r) {
 			t.Fatalf("seed %d: the best placement has fewer members:\n%s", seed, best.Explain())
 		}
 	}

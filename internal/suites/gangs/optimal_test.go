@@ -1,74 +1,184 @@
 package gangs
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/cases"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/preemptiontest"
 )
 
+func gpuCases(t *testing.T) []*cases.Case {
+	return cases.Read(t, cmp.Or(os.Getenv("GANG_CASES"), "../../../testdata/gpu-gangs.jsonl.gz"))
+}
+
+// A count says of how many cases with a plan the best one was found, and none at all. The searches are
+// deterministic, so a test wants it exactly.
+type count struct{ solvable, optimal, missed int }
+
+// A way to decide some cases.
+type way struct {
+	name    string
+	planner preemption.Planner
+	// adapt changes a copy of a case and its gang, and reports whether the case takes part.
+	adapt       func(x *cases.Case, g *preemption.Gang) bool
+	quick, full count
+}
+
 // Nearly all plans are the proved best, none is illegal, and none is wrongly exact.
 func TestGangsAgainstGangs(t *testing.T) {
-	cases := readCases(t)
-	for _, way := range []struct {
-		name                    string
-		planner                 preemption.Planner
-		queues, costs, affinity bool
-		percent, missed         int
-	}{
-		{name: "best", planner: preemption.BestPlacement{}, percent: 97, missed: 2},
-		{name: "default with queues", queues: true, percent: 88, missed: 4},
-		{name: "rack as affinity", planner: preemption.BestPlacement{}, affinity: true, percent: 95, missed: 2},
-		{name: "GPUs as cost", planner: preemption.BestPlacement{}, costs: true, percent: 95, missed: 2},
-	} {
-		t.Run(way.name, func(t *testing.T) {
+	all := slices.DeleteFunc(gpuCases(t), func(x *cases.Case) bool { return len(x.Preemptor.Members) == 1 })
+	best := preemption.BestPlacement{}
+	judge(t, all, 29, []way{
+		{"best", best, nil, count{21, 21, 0}, count{}},
+		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 }, count{15, 15, 0}, count{}},
+		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{}},
+		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{}},
+	})
+}
+
+// The same for several roles on unequal nodes, with PDBs, vetoes, anti-affinity and pods in flight.
+func TestMixedGangs(t *testing.T) {
+	all := cases.Read(t, "../../../testdata/mixed-gangs.jsonl.gz")
+	all = slices.DeleteFunc(all, func(x *cases.Case) bool { return len(x.Gang().Members) == 1 })
+	protected := func(x *cases.Case, _ *preemption.Gang) bool { return x.Preemptor.Respect || x.Preemptor.PerOwner > 0 }
+	judge(t, all, 41, []way{
+		{"best", preemption.BestPlacement{}, nil, count{16, 15, 0}, count{}},
+		{"default with PDBs or Accept", nil, protected, count{5, 2, 0}, count{}},
+	})
+}
+
+// One pod with VictimsBest gets the best plan in every case.
+func TestMixedPods(t *testing.T) {
+	t.Parallel()
+	decided := 0
+	for i, x := range cases.Read(t, "../../../testdata/mixed-gangs.jsonl.gz") {
+		if len(x.Gang().Members) > 1 || i%size.Of(7, 1) > 0 {
+			continue
+		}
+		e := x.Evaluator(preemption.Evaluator{Victims: preemption.VictimsBest})
+		r, err := e.Preempt(fixture.Strict(t), fixture.NewCluster(t, x.State()), x.Gang().Members[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		placed := 0
+		if r.Node != nil {
+			placed = 1
+		}
+		if got, want := rank(x, placed, names(r.Delete)), rank(x, x.Best.Members(), x.Best.Victims[0]); !slices.Equal(got, want) {
+			t.Errorf("%s: evicting %v ranks %v, want %v", x.Name, r.Delete, got, want)
+		}
+		decided++
+	}
+	if decided < size.Of(50, 350) {
+		t.Errorf("%d cases, want more", decided)
+	}
+}
+
+func rackAsAffinity(_ *cases.Case, g *preemption.Gang) bool {
+	key := g.Within
+	constrain(g, &preemption.Constraints{PodAffinity: towardsJob(key)})
+	g.Within = ""
+	return key != ""
+}
+
+func gpusAsCost(x *cases.Case, _ *preemption.Gang) bool {
+	x.Best, x.Pods = x.Cheapest, slices.Clone(x.Pods)
+	for i, p := range x.Pods {
+		costly := *p
+		costly.Cost, x.Pods[i] = p.Req["gpu"], &costly
+	}
+	return true
+}
+
+// judge decides the cases in each way; without FULL_TESTS one in so many.
+func judge(t *testing.T, all []*cases.Case, oneIn int, ways []way) {
+	for _, w := range ways {
+		t.Run(w.name, func(t *testing.T) {
 			t.Parallel()
-			e := preemption.Evaluator{Budgets: preemption.BudgetsExact}
-			solvable, optimal, missed := 0, 0, 0
-			for i, x := range cases {
-				g := x.gang()
-				skipped := i%size.Of(17, 1) > 0 || len(g.Members) == 1
-				if skipped || way.queues && len(x.Queues) == 0 || way.affinity && g.Within == "" {
-					continue
-				}
-				if way.affinity {
-					constrain(g, &preemption.Constraints{PodAffinity: towardsJob(g.Within)})
-					g.Within = ""
-				}
-				c, proved := x.cluster(t, way.costs), x.Best
-				if way.costs {
-					proved = x.Cheapest
-				}
-				r := legalPlan(t, t.Context(), e, c, g, way.planner)
-				provedPlaced := len(slices.DeleteFunc(slices.Clone(proved.Nodes), func(n string) bool { return n == "" }))
-				order := slices.Compare(x.rank(c, placed(r), names(r.Delete), way.costs), x.rank(c, provedPlaced, proved.Victims[0], way.costs))
-				if len(x.Queues) > 0 {
-					order = max(order, 0) // the stored plans evict no foreign pod without GPUs
-				}
-				if order < 0 || order > 0 && r.Exact {
-					t.Errorf("%s: compares as %d with the proved plan, exact %t:\n%s", x.Name, order, r.Exact, r.Explain())
-				}
-				if provedPlaced == 0 {
-					continue
-				}
-				solvable++
-				if order == 0 {
-					optimal++
-				}
-				if placed(r) == 0 {
-					missed++
+			got, want := count{}, w.full
+			for i := 0; i < len(all); i += size.Of(oneIn, 1) {
+				x := *all[i]
+				if g := x.Gang(); w.adapt == nil || w.adapt(&x, g) {
+					got.add(t, &x, g, w.planner)
 				}
 			}
-			t.Logf("%d of %d cases optimal, %d missed", optimal, solvable, missed)
-			if solvable < size.Of(5, 30) || 100*optimal < way.percent*solvable || missed > way.missed {
-				t.Errorf("want %d%% optimal, and at most %d missed", way.percent, way.missed)
+			if !size.Full() {
+				want = w.quick
+			}
+			t.Logf("%d of %d cases optimal, %d missed", got.optimal, got.solvable, got.missed)
+			if got != want && os.Getenv("GANG_CASES") == "" {
+				t.Errorf("%+v, want %+v", got, want)
 			}
 		})
 	}
+}
+
+func (n *count) add(t *testing.T, x *cases.Case, g *preemption.Gang, planner preemption.Planner) {
+	e := x.Evaluator(preemption.Evaluator{Budgets: preemption.BudgetsExact})
+	r := legalPlan(t, fixture.Strict(t), e, fixture.NewCluster(t, x.State()), g, planner)
+	order := slices.Compare(rank(x, placed(r), names(r.Delete)), rank(x, x.Best.Members(), x.Best.Victims[0]))
+	if len(x.Queues) > 0 || x.Best.Unproved {
+		order = max(order, 0) // the stored plans evict no foreign pod without GPUs
+	}
+	if order < 0 || order > 0 && r.Exact {
+		t.Errorf("%s: compares as %d with the proved plan, exact %t:\n%s", x.Name, order, r.Exact, r.Explain())
+	}
+	if x.Best.Members() == 0 {
+		return
+	}
+	n.solvable++
+	if order == 0 {
+		n.optimal++
+	}
+	if placed(r) == 0 {
+		n.missed++
+	}
+}
+
+// rank returns what the integer program minimized, in its order: members left out, any victim, PDB
+// violations, a last resort, the top priority, groups ended, and the pods' costs or else their number.
+// Terminating pods do not count.
+func rank(x *cases.Case, placed int, names []string) []int64 {
+	var violations, own, top, ended, pods, cost int64
+	lost, all, charged, gpus := map[string]int{}, map[string]int{}, map[string]int32{}, map[string]int64{}
+	for _, p := range x.Pods {
+		all[p.Group]++
+		gpus[p.Queue] += p.Req["gpu"]
+	}
+	for _, q := range x.Queues {
+		gpus[q.Name] -= q.Guarantee["gpu"]
+	}
+	for _, p := range x.Pods {
+		if p.Terminating || !slices.Contains(names, p.Name) {
+			continue
+		}
+		lost[p.Group]++
+		charged[p.Budget]++
+		top, pods, cost = max(top, int64(p.Priority)), pods+1, cost+p.Cost
+		if p.Queue == x.Preemptor.Queue || p.Req["gpu"] > 0 && gpus[p.Queue] <= 0 {
+			own = 1
+		}
+	}
+	for _, b := range x.Budgets {
+		violations += int64(max(charged[b.Name]-b.Allowed, 0))
+	}
+	for _, g := range x.Groups {
+		if g.Min > 0 && all[g.Name] > g.Min && lost[g.Name] == all[g.Name] {
+			ended++
+		}
+	}
+	if !slices.ContainsFunc(x.Pods, func(p *cases.Pod) bool { return p.Cost > 0 }) {
+		cost = pods
+	}
+	return []int64{int64(-placed), min(pods, 1), violations, own, top, ended, cost}
 }
 
 func legalPlan(t *testing.T, ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, g *preemption.Gang, planner preemption.Planner) *preemption.GangResult {
@@ -113,11 +223,11 @@ func (c endAfter) Err() error {
 func TestBestPlanSoFar(t *testing.T) {
 	t.Parallel()
 	early := map[bool]int{} // by whether there are queues
-	for i, x := range readCases(t) {
+	for i, x := range gpuCases(t) {
 		if i%size.Of(47, 11) > 0 || len(x.Preemptor.Members) == 1 || len(x.Best.Victims[0]) == 0 {
 			continue
 		}
-		c, g, left := x.cluster(t, false), x.gang(), 1<<30
+		c, g, left := fixture.NewCluster(t, x.State()), x.Gang(), 1<<30
 		whole := legalPlan(t, endAfter{t.Context(), &left}, preemption.Evaluator{}, c, g, preemption.BestPlacement{})
 		if again := legalPlan(t, t.Context(), preemption.Evaluator{}, c.Clone(), g, preemption.BestPlacement{}); again.Explain() != whole.Explain() {
 			t.Errorf("%s: two plans:\n%s\n%s", x.Name, whole.Explain(), again.Explain())
