@@ -48,12 +48,13 @@ func (c *byteChooser) Choose(n int) int {
 // A World makes objects and events, and remembers the names it has given.
 type World struct {
 	Chooser
-	Extend  bool     // extended resources beyond what the engine has columns for
-	Costs   bool     // pods have costs
-	Tenants bool     // State has queues and elastic groups
-	Nodes   []string // the names of the nodes made
-	pods    []podName
-	serial  int
+	Extend      bool     // extended resources beyond what the engine has columns for
+	Costs       bool     // pods have costs
+	Tenants     bool     // State has queues and elastic groups
+	Constraints bool     // pods may have affinity, anti-affinity or a spread
+	Nodes       []string // the names of the nodes made
+	pods        []podName
+	serial      int
 }
 
 type podName struct{ namespace, name string }
@@ -147,6 +148,9 @@ func (w *World) Pod(name string) *preemption.Pod {
 	}
 	if w.Tenants {
 		p.Queue = w.queueFor(p.Group)
+	}
+	if w.Constraints && w.OneIn(10) {
+		p.Constraints = w.constraints()
 	}
 	return p
 }

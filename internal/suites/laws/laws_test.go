@@ -1,0 +1,354 @@
+package laws
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"math"
+	"math/big"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
+	"example.com/preemption/internal/testkit/world"
+	"example.com/preemption/preemptiontest"
+)
+
+var (
+	clusters = flag.Int("clusters", size.Of(30, 120), "how many clusters each law is tried on")
+	first    = flag.Int("first", 0, "the first seed")
+)
+
+// planners are the default one, the best one, and one with a custom placer.
+var planners = []preemption.Planner{
+	nil, preemption.BestPlacement{}, preemption.GivenPlacement{Placer: preemption.FirstNode(preemption.DefaultFilters()...)},
+}
+
+// A trial is one question under test.
+type trial struct {
+	*testing.T
+	world.Question
+	world   *world.World
+	seed    int
+	cluster *preemption.Cluster
+	seen    map[string]int
+}
+
+// forClusters tries a law. Some of the clusters have to reach each of the cases that it names.
+func forClusters(t *testing.T, law func(x *trial), cases ...string) {
+	t.Parallel()
+	seen := map[string]int{}
+	for seed := *first; seed < *first+*clusters; seed++ {
+		w := world.New(world.Seeded(uint64(seed), 52))
+		x := &trial{T: t, Question: w.Crowded(), world: w, seed: seed, seen: seen}
+		x.cluster = fixture.NewCluster(t, x.State)
+		law(x)
+	}
+	t.Logf("%d clusters: %v", *clusters, seen)
+	for _, name := range cases {
+		if seen[name] < max(*clusters/60, 1) {
+			t.Errorf("too few cases of %q: %v", name, seen)
+		}
+	}
+}
+
+func (x *trial) Errorf(format string, args ...any) {
+	x.Helper()
+	x.T.Errorf("seed %d: %s", x.seed, fmt.Sprintf(format, args...))
+}
+
+func (x *trial) must(err error) {
+	if err != nil {
+		x.Helper()
+		x.Errorf("%v", err)
+	}
+}
+
+// preempt returns an unhelpful result where there is no decision. With Statuses that are wrong, releases
+// before 1.38 may have none.
+func (x *trial) preempt(c *preemption.Cluster) *preemption.Result {
+	r, err := x.Evaluator.Preempt(fixture.Strict(x), c, x.Pod)
+	if err != nil && (x.Evaluator.Statuses == nil || !errors.Is(err, preemption.ErrNoVictim)) {
+		x.Fatalf("seed %d: %v", x.seed, err)
+	}
+	return r
+}
+
+func (x *trial) plan(c *preemption.Cluster, g *preemption.Gang, planner preemption.Planner) *preemption.GangResult {
+	r, err := x.Evaluator.PreemptGroup(fixture.Strict(x), c, g, planner)
+	if err != nil {
+		x.Fatalf("seed %d: %v", x.seed, err)
+	}
+	return r
+}
+
+func (x *trial) hasTenants() bool {
+	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
+	return len(x.State.Queues) > 0 || slices.ContainsFunc(x.State.PodGroups, elastic)
+}
+
+func (x *trial) settings() preemptiontest.Settings {
+	return preemptiontest.Settings{Evaluator: x.Evaluator, Release: x.State.Release, Groups: x.cluster.Groups(), Most: 6}
+}
+
+// trusts reports whether a pod's decision rests on a word that the library does not check.
+func (x *trial) trusts() bool { return x.Evaluator.Statuses != nil || len(x.Evaluator.Extenders) > 0 }
+
+// fitsLater commits a pod's decision on a clone, and reports whether the pod then fits without its victims.
+func (x *trial) fitsLater(r *preemption.Result) bool {
+	later := x.cluster.Clone()
+	x.must(later.Commit(r))
+	for _, p := range slices.Concat(r.Delete, r.Terminating) {
+		x.must(later.RemovePod(p.Namespace, p.Name))
+	}
+	for n, err := range x.Evaluator.Fitting(x.Context(), later, x.Pod) {
+		if x.must(err); n == r.Node {
+			return true
+		}
+	}
+	return false
+}
+
+// checkGang applies preemptiontest, which wants the members to fit once the victims are gone. Under a
+// spread kube-scheduler's own plans may not; that is reported as not legal, and is no error.
+func (x *trial) checkGang(r *preemption.GangResult, planner preemption.Planner) (legal bool, err error) {
+	_, best := planner.(preemption.BestPlacement)
+	upstream := !best && !x.hasTenants() && x.Evaluator.Budgets != preemption.BudgetsRespected && x.Evaluator.Accept == nil
+	own := r.Gang.Members[0].Constraints
+	err = preemptiontest.CheckGang(x.cluster, r, x.settings())
+	if upstream && own != nil && len(own.TopologySpread) > 0 && len(r.Terminating) > 0 {
+		return err == nil, nil
+	}
+	return err == nil, err
+}
+
+func hasPlan(o preemption.Outcome) bool {
+	return o == preemption.OutcomePreempt || o == preemption.OutcomeFits
+}
+
+// refuses reports whether a result is unhelpful without saying that a search was cut short.
+func (x *trial) refuses(o preemption.Outcome, reason string) bool {
+	cutShort := o == preemption.OutcomeUnhelpful && strings.Contains(reason, "cut short")
+	if cutShort {
+		x.seen["cut short"]++
+	}
+	return o == preemption.OutcomeUnhelpful && !cutShort
+}
+
+// Law 1: a fresh decision passes preemptiontest and commits. Unless it is kube-scheduler's answer or an
+// extender's, the preemptor fits once its victims are gone.
+func TestDecisionsAreLegal(t *testing.T) {
+	forClusters(t, func(x *trial) {
+		if r := x.preempt(x.cluster); r != nil {
+			x.seen["pod "+r.Outcome.String()]++
+			x.must(preemptiontest.CheckResult(x.cluster, x.State.DisruptionBudgets, x.Pod, r, x.settings()))
+			x.must(x.cluster.Clone().Commit(r))
+			ours := x.hasTenants() || x.Evaluator.Victims == preemption.VictimsBest
+			if r.Outcome == preemption.OutcomePreempt && ours && !x.trusts() && !x.fitsLater(r) {
+				x.Errorf("the pod does not fit after %s", world.Decision(r, nil))
+			}
+		}
+		for _, planner := range planners {
+			r := x.plan(x.cluster, x.Gang, planner)
+			x.seen["gang "+r.Outcome.String()]++
+			if _, err := x.checkGang(r, planner); err != nil {
+				x.Errorf("%T: %v", planner, err)
+			}
+			x.must(x.cluster.Clone().CommitGroup(r))
+		}
+	}, "pod preempt", "pod unhelpful", "gang preempt", "gang unhelpful", "gang fits")
+}
+
+// Law 2: idle pods on another node lose no plan. Nor does an unused queue without a guarantee, in a
+// cluster whose custom groups have switched on the rules for nominees and own groups already.
+func TestWhatIsIdleLosesNoPlan(t *testing.T) {
+	forClusters(t, func(x *trial) {
+		s := x.State
+		if x.world.OneIn(2) {
+			s.Nodes, s.Pods = append(slices.Clone(s.Nodes), &preemption.Node{Name: "aside"}), slices.Clone(s.Pods)
+			for i := range 40 {
+				name := fmt.Sprint("idle", i)
+				s.Pods = append(s.Pods, &preemption.Pod{Namespace: "idle", Name: name, UID: name, NodeName: "aside"})
+			}
+		} else {
+			x.State.CustomGroups, s.CustomGroups = true, true
+			x.cluster = fixture.NewCluster(x.T, x.State)
+			s.Queues = append(slices.Clone(s.Queues), &preemption.Queue{Name: "unused"})
+		}
+		changed := fixture.NewCluster(x.T, s)
+		if r := x.preempt(x.cluster); !x.trusts() && hasPlan(r.Outcome) && x.fitsLater(r) {
+			x.seen["pod"]++
+			if again := x.preempt(changed); x.refuses(again.Outcome, again.Reason) {
+				x.Errorf("the pod loses %s", world.Decision(r, nil))
+			}
+		}
+		for _, planner := range planners[:2] {
+			r := x.plan(x.cluster, x.Gang, planner)
+			if legal, _ := x.checkGang(r, planner); legal && hasPlan(r.Outcome) {
+				x.seen["gang"]++
+				if again := x.plan(changed, x.Gang, planner); x.refuses(again.Outcome, again.Reason) {
+					x.Errorf("%T loses\n%s\nfor: %s", planner, r.Explain(), again.Reason)
+				}
+			}
+		}
+	}, "pod", "gang")
+}
+
+func gangOfOne(p *preemption.Pod) *preemption.Gang {
+	return &preemption.Gang{Name: p.Name, Priority: p.Priority, Members: []*preemption.Pod{p}}
+}
+
+// Law 3: with tenants or VictimsBest, and filters that look at one node, a pod finds a plan if a gang of
+// one does. Without tenants a pod keeps two of kube-scheduler's rules that a gang does not: a veto
+// rules its node out, and a PDB protects terminating pods too.
+func TestPodFindsWhatAGangOfOneDoes(t *testing.T) {
+	forClusters(t, func(x *trial) {
+		e := &x.Evaluator
+		e.Statuses, e.Extenders, x.Pod.Constraints = nil, nil, nil
+		for _, p := range x.State.Pods {
+			p.Constraints = nil
+		}
+		if !x.hasTenants() {
+			e.Victims, e.Orders, e.Accept = preemption.VictimsBest, nil, nil
+		}
+		c := fixture.NewCluster(x.T, x.State)
+		gang := x.plan(c, gangOfOne(x.Pod), preemption.BestPlacement{})
+		waitsUnderPDB := !x.hasTenants() && e.Budgets == preemption.BudgetsRespected &&
+			c.Release().CountViolations(gang.Victims, x.State.DisruptionBudgets) > 0
+		if gang.Outcome != preemption.OutcomePreempt || waitsUnderPDB {
+			return
+		}
+		x.seen["plan"]++
+		if r := x.preempt(c); x.refuses(r.Outcome, r.Reason) {
+			x.Errorf("the pod finds nothing, but\n%s", gang.Explain())
+		}
+	}, "plan")
+}
+
+// Law 4: no plan is called exact where another planner has a legal one that is better.
+func TestExactIsUnbeaten(t *testing.T) {
+	forClusters(t, func(x *trial) {
+		for _, g := range []*preemption.Gang{x.Gang, gangOfOne(x.Pod)} {
+			var results, legal []*preemption.GangResult
+			for _, planner := range planners {
+				r := x.plan(x.cluster, g, planner)
+				results = append(results, r)
+				if ok, _ := x.checkGang(r, planner); ok && hasPlan(r.Outcome) {
+					legal = append(legal, r)
+				}
+			}
+			for _, r := range slices.DeleteFunc(results, func(r *preemption.GangResult) bool { return !r.Exact }) {
+				x.seen["exact "+r.Outcome.String()]++
+				better := func(o *preemption.GangResult) bool { return slices.Compare(x.cost(o), x.cost(r)) < 0 }
+				if i := slices.IndexFunc(legal, better); i >= 0 {
+					x.Errorf("exact:\n%s\nbetter:\n%s", r.Explain(), legal[i].Explain())
+				}
+			}
+		}
+	}, "exact preempt", "exact unhelpful")
+}
+
+// cost returns the criteria of docs/tenants.md in their order; less is better.
+func (x *trial) cost(r *preemption.GangResult) []int64 {
+	var placed, lastResort, ended, sum int64
+	for _, a := range r.Assignments {
+		if a.Node != nil {
+			placed++
+		}
+	}
+	top, start, cost, running := int64(math.MinInt64), int64(math.MaxInt64), new(big.Int), fixture.Running(r.Victims)
+	for _, p := range r.Delete {
+		top, sum = max(top, int64(p.Priority)), sum+int64(p.Priority)-math.MinInt32
+		cost.Add(cost, big.NewInt(p.Cost))
+		if x.isLastResort(p, r.Gang) {
+			lastResort = 1
+		}
+	}
+	for _, p := range r.Delete {
+		if int64(p.Priority) == top && !p.Start.IsZero() {
+			start = min(start, p.Start.UnixNano())
+		}
+	}
+	for _, v := range running {
+		surplus := func(g *preemption.PodGroup) bool {
+			return g.Namespace == v.Pods[0].Namespace && g.Name == v.Group && 0 < g.MinCount && g.MinCount < len(v.Pods)
+		}
+		if slices.ContainsFunc(x.State.PodGroups, surplus) {
+			ended++
+		}
+		if v.Priority >= critical {
+			lastResort = 1
+		}
+	}
+	violations := int64(x.State.Release.CountViolations(running, x.State.DisruptionBudgets))
+	high, low := new(big.Int).DivMod(cost, big.NewInt(1<<62), new(big.Int))
+	return []int64{-placed, violations, lastResort, top, ended, high.Int64(), low.Int64(), sum,
+		int64(len(r.Delete)), -start, int64(len(r.Terminating))}
+}
+
+const critical = 2_000_000_000
+
+// isLastResort knows the queues of package world: "old" is ByPriority, and the only device is the GPU.
+func (x *trial) isLastResort(victim *preemption.Pod, g *preemption.Gang) bool {
+	governed, excess := false, int64(0)
+	for _, q := range x.State.Queues {
+		amount, named := q.Guarantee["gpu"]
+		governed = governed || named
+		if q.Name == victim.Queue {
+			excess -= amount
+		}
+	}
+	for _, p := range x.State.Pods {
+		if p.Queue == victim.Queue && p.NodeName != "" && p.Termination == preemption.NotTerminating {
+			excess += p.Requests["gpu"]
+		}
+	}
+	holdsGPU := func(p *preemption.Pod) bool { return p.Requests["gpu"] > 0 }
+	return victim.Queue == g.Members[0].Queue || victim.Queue == "old" || victim.Priority >= critical ||
+		governed && holdsGPU(victim) && slices.ContainsFunc(g.Members, holdsGPU) && excess <= 0
+}
+
+// Law 5: no exported call panics on an object that was changed in place. It works or returns an error.
+func TestChangesInPlaceCauseNoPanic(t *testing.T) {
+	forClusters(t, func(x *trial) {
+		defer func() {
+			if p := recover(); p != nil {
+				x.Errorf("panic: %v\n%s", p, debug.Stack())
+			}
+		}()
+		c, e, ctx := x.cluster, &x.Evaluator, x.Context()
+		for range 3 {
+			x.world.TouchInPlace(x.State)
+			if r, err := e.Examine(ctx, c, x.Pod); err == nil {
+				_ = r.Explain()
+			}
+			for range e.Fitting(ctx, c, x.Pod) {
+			}
+			_, _ = e.FitsAfterTermination(ctx, c, x.Pod)
+			_, _, _ = c.Warnings(), c.State(), c.QueueUse("a")
+			if r, err := e.PreemptGroup(ctx, c, x.Gang, world.Pick(x.world, planners...)); err == nil {
+				_ = r.Explain()
+				x.seen[fmt.Sprint("committed ", c.Clone().CommitGroup(r) == nil)]++
+			}
+			if r, err := e.Preempt(ctx, c, x.Pod); err == nil {
+				x.seen[fmt.Sprint("committed ", c.Commit(r) == nil)]++
+			}
+			for range 8 {
+				x.world.Change(c)
+			}
+		}
+		for _, p := range x.State.Pods {
+			_, _ = c.UpdatePod(p), c.RemovePod(p.Namespace, p.Name)
+		}
+		for _, n := range x.State.Nodes {
+			_, _ = c.UpdateNode(n), c.RemoveNode(n.Name)
+		}
+		for _, q := range x.State.Queues {
+			_, _ = c.SetQueue(q), c.RemoveQueue(q.Name)
+		}
+	}, "committed true")
+}
