@@ -1,69 +1,82 @@
 package tenants
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/simulate"
 )
 
-var cycleWorlds = flag.Int("cycle-worlds", size.Of(200, 600), "how many worlds TestByPriorityAddsFewCycles simulates")
-
-// contended returns a small cluster that two tenants and the leaf "old" ask too much of. Every
-// victim is created again.
-func contended(t *testing.T, seed uint64, byPriority bool) simulate.World {
+// contended returns a small cluster that two tenants and the leaf "old" ask too much of. Their jobs are
+// pods, gangs and elastic groups, and every victim is created again.
+func contended(t *testing.T, seed uint64) simulate.World {
 	r := rand.New(rand.NewPCG(seed, 1))
-	gpus := func(n int) preemption.Resources { return preemption.Resources{"gpu": int64(n)} }
-	var state preemption.ClusterState
-	capacity := 0
+	state, capacity := preemption.ClusterState{CustomGroups: true}, 0
 	for i := range 1 + r.IntN(3) {
-		size := 3 + r.IntN(4)
-		capacity += size
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{"gpu": int64(size), preemption.PodCount: 99}})
+		gpus := 3 + r.IntN(6)
+		allocatable := preemption.Resources{"gpu": int64(gpus), preemption.CPU: 8, preemption.PodCount: 99}
+		capacity, state.Nodes = capacity+gpus, append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: allocatable})
 	}
 	a := r.IntN(capacity + 1)
-	state.Queues = []*preemption.Queue{{Name: "a", Guarantee: gpus(a)}, {Name: "b", Guarantee: gpus(r.IntN(capacity - a + 1))}, {Name: "old", ByPriority: byPriority}}
-	c, err := preemption.NewCluster(state)
-	if err != nil {
-		t.Fatal(err)
+	state.Queues = []*preemption.Queue{
+		{Name: "a", Guarantee: preemption.Resources{"gpu": int64(a)}},
+		{Name: "b", Guarantee: preemption.Resources{"gpu": int64(r.IntN(capacity - a + 1))}},
+		{Name: "old", ByPriority: r.IntN(2) == 0},
 	}
-	w := simulate.World{Cluster: c}
-	for i := range capacity/2 + 2 + r.IntN(capacity) {
-		name := fmt.Sprint("p", i)
-		w.Arrivals = append(w.Arrivals, simulate.Arrival{At: time.Duration(r.IntN(4)) * time.Minute, Pod: &preemption.Pod{
-			Name: name, UID: name, Queue: state.Queues[r.IntN(3)].Name, Priority: r.Int32N(5), Requests: gpus(1 + r.IntN(3)),
-			Owner: preemption.Owner{Kind: "ReplicaSet", Name: name}, GracePeriod: time.Duration(r.IntN(2)) * 30 * time.Second,
-		}})
+	if r.IntN(3) == 0 {
+		state.Queues[r.IntN(2)].Guarantee[preemption.CPU] = r.Int64N(9)
 	}
+	var w simulate.World
+	for i := range 3 + r.IntN(capacity/2+2) {
+		job := preemption.Pod{
+			Queue: state.Queues[r.IntN(3)].Name, Priority: r.Int32N(4), GracePeriod: time.Duration(r.IntN(2)) * 30 * time.Second,
+			Requests: preemption.Resources{"gpu": r.Int64N(4), preemption.CPU: 1 + r.Int64N(3)},
+		}
+		gang := &preemption.Gang{Name: fmt.Sprint("job", i), Priority: job.Priority}
+		pods, at := 1, time.Duration(r.IntN(4))*time.Minute
+		if r.IntN(3) == 0 {
+			pods, job.Group = 2+r.IntN(2), gang.Name
+			gang.MinCount, w.Gangs = r.IntN(pods), append(w.Gangs, gang) // zero: it is not elastic
+			group := &preemption.PodGroup{Name: gang.Name, DisruptionMode: preemption.DisruptAll, MinCount: gang.MinCount}
+			state.PodGroups = append(state.PodGroups, group)
+		}
+		for k := range pods {
+			p := job
+			p.Name = fmt.Sprint(gang.Name, "-", k)
+			p.UID, p.Owner = p.Name, preemption.Owner{Kind: "ReplicaSet", Name: p.Name}
+			gang.Members, w.Arrivals = append(gang.Members, &p), append(w.Arrivals, simulate.Arrival{At: at, Pod: &p})
+		}
+	}
+	w.Cluster = fixture.NewCluster(t, state)
 	return w
 }
 
-// The same worlds are played with "old" as an ordinary leaf and as one with ByPriority.
-func TestByPriorityAddsFewCycles(t *testing.T) {
-	unsettled, preempting := map[bool]int{}, map[bool]int{}
-	for seed := range uint64(*cycleWorlds) {
-		for _, byPriority := range []bool{false, true} {
-			r, err := simulate.Run(t.Context(), contended(t, seed, byPriority))
-			if err != nil {
-				t.Fatal(err)
-			}
-			preempting[byPriority] += min(len(r.Preemptions), 1)
-			if r.End != simulate.Settled {
-				unsettled[byPriority]++
-				t.Logf("seed %d, ByPriority %t: %s", seed, byPriority, r.Ending())
-			}
+// The rules do not rule out every cycle, so this holds the number of those that are left.
+func TestClustersSettle(t *testing.T) {
+	t.Parallel()
+	clusters, evicting, gangs, endless := size.Of(150, 6000), 0, 0, 0
+	for seed := range uint64(clusters) {
+		r, err := simulate.Run(fixture.Strict(t), contended(t, seed))
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		evicting += min(len(r.Preemptions), 1)
+		if slices.ContainsFunc(r.Preemptions, func(p simulate.Preemption) bool { return p.Gang != nil }) {
+			gangs++
+		}
+		if r.End != simulate.Settled {
+			endless++
+			t.Logf("seed %d: %s", seed, r.Ending())
 		}
 	}
-	t.Logf("of %d worlds, %d do not settle without ByPriority and %d with it", *cycleWorlds, unsettled[false], unsettled[true])
-	if min(preempting[false], preempting[true]) < *cycleWorlds/2 {
-		t.Errorf("too few worlds preempt: %v", preempting)
-	}
-	if unsettled[true] > unsettled[false]+*cycleWorlds/200 {
-		t.Error("ByPriority makes more than one world in 200 cycle")
+	t.Logf("%d clusters, %d with evictions, %d by gangs; %d never settle", clusters, evicting, gangs, endless)
+	if want := size.Of(0, 0); endless != want || evicting < clusters/3 || gangs < clusters/15 {
+		t.Errorf("want %d that never settle, evictions in a third, and by gangs in a fifteenth", want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	hooks "example.com/preemption/internal/testkit/world"
 	"example.com/preemption/preemptiontest"
@@ -15,10 +16,11 @@ import (
 )
 
 // Small worlds are searched to the end and have a brute force. Large ones take the bounded searches.
+// Padded ones take these too, and have the brute force.
 var sizes = []struct {
 	name                 string
 	nodes, pods, members int
-}{{"small", 3, 8, 3}, {"large", 10, 44, 6}}
+}{{"small", 3, 8, 3}, {"padded", 3, 8, 3}, {"large", 10, 44, 6}}
 
 const bruteForcePods = 8
 
@@ -61,6 +63,9 @@ func TestPods(t *testing.T) {
 			seen := tally{}
 			rapid.Check(t, func(t *rapid.T) {
 				w := newWorld(t, scale.nodes, scale.pods)
+				if scale.name == "padded" {
+					w.pad()
+				}
 				c, e, p := w.cluster(), w.evaluator(), w.preemptor()
 				r := agree(w, &e, c, p)
 				seen.count(p.Queue, r.Outcome, r.Victims)
@@ -82,11 +87,11 @@ func TestPods(t *testing.T) {
 }
 
 func agree(w *world, e *preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) *preemption.Result {
-	r, err := e.Preempt(context.Background(), c, p)
+	r, err := e.Preempt(fixture.Strict(w), c, p)
 	if err != nil {
 		w.Fatal(err)
 	}
-	x, err := e.Examine(context.Background(), c, p)
+	x, err := e.Examine(fixture.Strict(w), c, p)
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -122,10 +127,13 @@ func TestGangs(t *testing.T) {
 			seen := tally{}
 			rapid.Check(t, func(t *rapid.T) {
 				w := newWorld(t, scale.nodes, scale.pods)
+				if scale.name == "padded" {
+					w.pad()
+				}
 				c, e, g := w.cluster(), w.evaluator(), w.gang(scale.members)
 				placer := preemption.FirstNode(preemption.DefaultFilters()...)
 				for i, planner := range []preemption.Planner{preemption.BestPlacement{}, nil, preemption.GivenPlacement{Placer: placer}} {
-					r, err := e.PreemptGroup(context.Background(), c, g, planner)
+					r, err := e.PreemptGroup(fixture.Strict(t), c, g, planner)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -134,7 +142,10 @@ func TestGangs(t *testing.T) {
 					if err != nil || i == 0 && scale.name == "small" && !r.Exact {
 						t.Fatalf("%T: exact %t: %v\n%v%+v\n%s%s", planner, r.Exact, err, w, *g, describe(g.Members...), r.Explain())
 					}
-					noPingPong(w, &e, c, r.Delete, r.Terminating, r.Assignments)
+					withoutGPU := func(m *preemption.Pod) bool { return m.Requests["gpu"] == 0 }
+					if len(g.Members) == 1 || !slices.ContainsFunc(g.Members, withoutGPU) { // else that member may borrow
+						noPingPong(w, &e, c, r.Delete, r.Terminating, r.Assignments)
+					}
 				}
 			})
 			seen.check(t)
@@ -156,7 +167,7 @@ func TestGangsWithoutTenants(t *testing.T) {
 		}
 		c, e, g := w.cluster(), w.evaluator(), w.gang(3)
 		for _, planner := range []preemption.Planner{preemption.BestPlacement{}, nil} {
-			r, err := e.PreemptGroup(context.Background(), c, g, planner)
+			r, err := e.PreemptGroup(fixture.Strict(t), c, g, planner)
 			if err == nil {
 				err = preemptiontest.CheckGang(c, r, preemptiontest.Settings{Evaluator: e, Most: bruteForcePods})
 			}

@@ -124,6 +124,15 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 	return w
 }
 
+// pad adds idle pods that nobody may evict, so that the cluster is not small.
+func (w *world) pad() {
+	w.state.Nodes = append(w.state.Nodes, &preemption.Node{Name: "aside"})
+	for i := range 15 {
+		name := fmt.Sprint("idle", i)
+		w.state.Pods = append(w.state.Pods, &preemption.Pod{Name: name, UID: name, NodeName: "aside", Priority: math.MaxInt32})
+	}
+}
+
 func (w *world) addQueues(scale int) {
 	if w.oneIn(10) {
 		w.leaves = []string{""}
