@@ -68,6 +68,15 @@ func BenchmarkTenants(b *testing.B) {
 	b.Run("own-queue/Preempt", func(b *testing.B) { preemptInTurn(b, &Evaluator{}, c, own, nil) })
 	b.Run("own-queue/Examine", func(b *testing.B) { examineInTurn(b, &Evaluator{}, c, own) })
 
+	borrowers := gpuGang(false)
+	for _, m := range borrowers.Members {
+		m.Queue = "leaf-0"
+	}
+	lenders := gpuGang(false)
+	inLender(lenders.Members)
+	b.Run("default-planner/lender", func(b *testing.B) { preemptGang(b, &Evaluator{}, c, lenders, nil) })
+	b.Run("default-planner/borrower", func(b *testing.B) { preemptGang(b, &Evaluator{}, c, borrowers, nil) })
+
 	plain := gpuState(5000, 0, false)
 	for _, x := range []struct {
 		name  string
