@@ -12,8 +12,11 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// weights are those of the first two teams.
-var weights = [...]int64{1, 3}
+// The two teams that share the cluster, and their weights.
+var (
+	rivals  = [...]string{borrower, "ads"}
+	weights = [...]int64{1, 3}
+)
 
 // job is the size of all pods: one GPU, with little enough beside it that any GPU can be used.
 var job = trace.Pod{QoS: "BE", GPU: 1000, CPU: 2000, Memory: 8 << 30}
@@ -33,7 +36,7 @@ func shareFairly(ctx context.Context, count int) ([]*preemption.Queue, *simulate
 		state.Nodes, capacity = append(state.Nodes, n.Object()), capacity+n.GPU
 		for range n.GPU / job.GPU {
 			name := fmt.Sprint("pod-", len(pending))
-			running, rival := newPod(teams[0], name, &job), newPod(teams[1], name, &job)
+			running, rival := newPod(rivals[0], name, &job), newPod(rivals[1], name, &job)
 			running.NodeName, running.Owner = n.Name, preemption.Owner{Kind: "Job", Name: name}
 			rival.Owner = running.Owner
 			state.Pods, pending = append(state.Pods, running), append(pending, rival)
@@ -43,7 +46,7 @@ func shareFairly(ctx context.Context, count int) ([]*preemption.Queue, *simulate
 	all := preemption.Resources{trace.GPU: capacity}
 	var queues []fairshare.Queue
 	for i, weight := range weights {
-		queues = append(queues, fairshare.Queue{Queue: preemption.Queue{Name: teams[i]}, Weight: weight, Demand: all})
+		queues = append(queues, fairshare.Queue{Queue: preemption.Queue{Name: rivals[i]}, Weight: weight, Demand: all})
 	}
 	if state.Queues, err = fairshare.Divide(all, queues); err != nil {
 		return nil, nil, err
@@ -61,7 +64,7 @@ func playFair(ctx context.Context, nodes int, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d nodes. %s (weight %d) uses them all, and %s (weight %d) submits as much.\n\n", nodes, teams[0], weights[0], teams[1], weights[1])
+	fmt.Fprintf(out, "%d nodes. %s (weight %d) uses them all, and %s (weight %d) submits as much.\n\n", nodes, rivals[0], weights[0], rivals[1], weights[1])
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(table, "team\tshare of the GPUs\tin use at the end\t")
 	for _, q := range shares {

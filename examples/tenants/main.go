@@ -1,6 +1,7 @@
 // Tenants shares the openb cluster, 1,523 nodes of a production GPU cluster at Alibaba, between
-// three teams. Each is guaranteed a third of the GPUs. Research has borrowed what the other two
-// left idle; then these return, hour by hour, and reclaim their guarantees.
+// four teams. Three are each guaranteed a third of the GPUs, and web a fifth of the cores alone.
+// Research has borrowed what the others left idle; then these return, hour by hour, and reclaim
+// their guarantees. At last the victims' replacements try to come back, until the cluster is at rest.
 //
 // It prints use against guarantee over time, and the library's evictions beside those of the
 // usual method in a cluster of its own: evict in order until the pod fits, then put back.
@@ -23,9 +24,8 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"text/tabwriter"
-
-	"example.com/preemption/internal/trace"
 )
 
 func main() {
@@ -46,7 +46,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
-		fmt.Fprint(stdout, "Usage: tenants [flags]\n\nTwo teams reclaim their GPUs from a third that has borrowed them.\n\n")
+		fmt.Fprint(stdout, "Usage: tenants [flags]\n\nThree teams reclaim their guarantees from a fourth that has borrowed them.\n\n")
 		flags.SetOutput(stdout)
 		flags.PrintDefaults()
 		return 0
@@ -86,21 +86,20 @@ func play(ctx context.Context, nodes int, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d nodes, %d GPUs. Each team is guaranteed %d.\n\n", nodes, 3*w.guarantee/1000, w.guarantee/1000)
+	fmt.Fprintf(out, "%d nodes, %d GPUs. Three teams are guaranteed %d each, and web %d cores.\n\n",
+		nodes, 3*w.teams[0].guarantee/1000, w.teams[0].guarantee/1000, w.teams[3].guarantee/1000)
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)
-	fmt.Fprint(out, "GPUs in use with the library (share of the guarantee), and pods evicted so far by each method:\n\n")
-	fmt.Fprintf(table, "hour\t%s\t%s\t%s\tlibrary\tusual\t\n", teams[0], teams[1], teams[2])
+	fmt.Fprint(out, "GPUs or cores in use with the library (share of the guarantee), and pods evicted so far by each method:\n\n")
+	fmt.Fprint(table, "hour\t")
+	for _, t := range w.teams {
+		fmt.Fprintf(table, "%s\t", t.name)
+	}
+	fmt.Fprintln(table, "library\tusual\t")
 	for hour := range int64(hours + 1) {
-		wanted := w.guarantee * hour / hours
-		if err := errors.Join(w.grow(ctx, wanted), usual.grow(ctx, wanted)); err != nil {
+		if err := errors.Join(w.grow(ctx, hour), usual.grow(ctx, hour)); err != nil {
 			return err
 		}
-		fmt.Fprintf(table, "%d\t", hour)
-		for _, team := range teams {
-			used := w.cluster.QueueUse(team)[trace.GPU]
-			fmt.Fprintf(table, "%d (%d%%)\t", used/1000, 100*used/max(w.guarantee, 1))
-		}
-		fmt.Fprintf(table, "%d\t%d\t\n", w.evicted, usual.evicted)
+		fmt.Fprintf(table, "%d\t%s\t%d\t%d\t\n", hour, strings.Join(w.uses(), "\t"), w.evicted, usual.evicted)
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -111,8 +110,27 @@ func play(ctx context.Context, nodes int, out io.Writer) error {
 	}
 	fmt.Fprintln(table, "\nmethod\treclaims\tpods evicted\tof top priority\tGPUs evicted\tGPUs gained\tpods without a place\t")
 	for i, x := range []*world{w, usual} {
-		gained := x.cluster.QueueUse(teams[1])[trace.GPU] + x.cluster.QueueUse(teams[2])[trace.GPU]
+		gained := x.used(x.teams[1]) + x.used(x.teams[2])
 		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t\n", []string{"library", "usual"}[i], x.reclaims, x.evicted, x.top, x.gpus/1000, gained/1000, x.refused)
 	}
-	return table.Flush()
+	if err := table.Flush(); err != nil {
+		return err
+	}
+
+	before := w.evicted
+	rounds, err := w.settle(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "\nThe replacements evict %d more pods, and it settles in round %d, at %s.\n",
+		w.evicted-before, rounds, strings.Join(w.uses(), ", "))
+	return nil
+}
+
+// uses says what each team uses of its guarantee.
+func (w *world) uses() (list []string) {
+	for _, t := range w.teams {
+		list = append(list, fmt.Sprintf("%d (%d%%)", w.used(t)/1000, 100*w.used(t)/max(t.guarantee, 1)))
+	}
+	return list
 }

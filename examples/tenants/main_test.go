@@ -23,14 +23,17 @@ func TestOutput(t *testing.T) {
 func TestReturningTeamsGetTheirGuarantees(t *testing.T) {
 	w, err := newWorld(100, false)
 	if err == nil {
-		err = w.grow(t.Context(), w.guarantee)
+		err = w.grow(t.Context(), hours)
+	}
+	if err == nil {
+		_, err = w.settle(t.Context())
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, team := range teams {
-		if used := w.cluster.QueueUse(team)[trace.GPU]; used < w.guarantee*8/10 || used > w.guarantee*12/10 {
-			t.Errorf("%s uses %d of a guarantee of %d, want about all of it", team, used, w.guarantee)
+	for _, team := range w.teams {
+		if used := w.used(team); used < team.guarantee*8/10 || used > team.guarantee*12/10 {
+			t.Errorf("%s uses %d of a guarantee of %d, want about all of it", team.name, used, team.guarantee)
 		}
 	}
 }
