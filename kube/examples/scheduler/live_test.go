@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"example.com/preemption"
 	"example.com/preemption/internal/testkit/controlplane"
 	"example.com/preemption/kube/internal/fixture"
 )
@@ -90,9 +91,9 @@ func (w world) patch(pod, patch string) {
 }
 
 // start runs a scheduler until the function that it returns is called.
-func (w world) start() (stop func()) {
+func (w world) start(queues ...*preemption.Queue) (stop func()) {
 	ctx, cancel := context.WithCancel(w.t.Context())
-	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(w.config), "test", nil, slog.New(slog.DiscardHandler))
+	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(w.config), "test", queues, slog.New(slog.DiscardHandler))
 	w.check(s, err)
 	done := make(chan struct{})
 	go func() {
@@ -176,4 +177,20 @@ func TestGangs(t *testing.T) {
 	w.await(map[string]int{"old": 3}, map[string]int{"large": 4})
 	w.add("train", 2, true, true)
 	w.await(map[string]int{"train": 2}, map[string]int{"large": 4})
+}
+
+// The queue's limit allows one pod. Another scheduler's nominee has that quota.
+func TestPodThatFitsClearsTheNominationWhoseQuotaItNeeds(t *testing.T) {
+	w := newWorld(t, 2)
+	nominee := fixture.PodOn("", "nominee", 0, "cpu", "4")
+	nominee.UID, nominee.Labels = "", map[string]string{"app": "nominee"}
+	nominee.Spec.Priority, nominee.Spec.SchedulerName, nominee.Spec.Containers[0].Image = nil, "other", "none"
+	w.check(w.api.CoreV1().Pods("default").Create(t.Context(), nominee, metav1.CreateOptions{}))
+	w.patch("nominee", `{"status": {"nominatedNodeName": "n1"}}`)
+	w.add("api", 1, true, false)
+	defer w.start(&preemption.Queue{Name: unlabelled, Limit: preemption.Resources{preemption.CPU: 4000}})()
+	w.await(map[string]int{"api": 1}, nil)
+	controlplane.Await(t, time.Minute, "the nomination to be cleared", func() bool {
+		return w.count("nominee", nominated) == 0
+	})
 }

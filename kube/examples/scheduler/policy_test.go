@@ -73,3 +73,16 @@ func TestStuckVictimIsSpared(t *testing.T) {
 		}
 	}
 }
+
+// A new process has only the pods to go by.
+func TestWorkersNominationHoldsAtItsGangsPriority(t *testing.T) {
+	launcher := member(fixture.PodOn("", "launcher", 9, "cpu", "4"), 2)
+	worker := member(fixture.PodOn("", "worker", 1, "cpu", "4"), 2)
+	launcher.Status.NominatedNodeName, worker.Status.NominatedNodeName = "a", "b"
+	for priority, fits := range map[int32]bool{5: false, 10: true} {
+		s := offline(t, launcher, worker, fixture.PodOn("", "other", priority, "cpu", "4"))
+		if p := s.planFor(t, "other"); (p.outcome == preemption.OutcomeFits) != fits {
+			t.Errorf("a pod of priority %d: %s", priority, p.outcome)
+		}
+	}
+}
