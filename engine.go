@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync"
 
 	"example.com/preemption/internal/columnar"
 	"example.com/preemption/internal/score"
@@ -407,4 +408,123 @@ func (e *engine) costs(u *groupUnit) columnar.Unit {
 		}
 	}
 	return x
+}
+
+// lazyState is all that queries write of a cluster, together with the table's columnar.lazyState
+// and the cluster's topologyIndex. Everything else is written by updates alone.
+//
+// The locking rule: an update runs alone and takes no lock; it only marks or drops what it makes
+// stale. Queries run concurrently, and reach this state through one accessor each, which
+// synchronizes. No lock is held while a caller's function runs, and none within another. Nothing
+// here changes an answer: it can all be computed again from the cluster's objects.
+//
+//	state                    accessor          synchronized by
+//	summaries of stale rows  Table.settle      a mutex and a flag; the first query computes them
+//	outcomes of rows         search.fewEnough  atomics; every writer stores the same value
+//	NodeFilterBy's answers   Refusals.Of       a mutex; a stored set is never modified
+//	the victim of a group    Cluster.victimIn  compare-and-swap; the first one stored stays
+//	labels and domains       topologyIndex     its mutex; only updates change a built index
+//	scratch memory           sync.Pool         one owner at a time; it carries no answer over
+type lazyState struct {
+	refusals columnar.Refusals
+	searches sync.Pool // of *fastSearch
+	rooms    sync.Pool // of *victimRoom
+}
+
+// victimIn returns a unit as a victim, the same one until the unit changes.
+func (c *Cluster) victimIn(u *groupUnit) *Victim {
+	if u.made.Load() == nil {
+		u.made.CompareAndSwap(nil, c.makeVictim(u))
+	}
+	return u.made.Load()
+}
+
+// What gangs read of a cluster, by the index of the node.
+
+func (c *Cluster) compiled() *engine { return c.engine }
+
+func (c *Cluster) victimsAt(node int) []*Victim { return c.victimsOn(c.slots[node]) }
+
+// indexOf returns the place of one of the cluster's nodes, even if it was renamed in place.
+func (c *Cluster) indexOf(n *Node) int {
+	if s := c.byName[n.Name]; s != nil && s.node == n {
+		return s.index
+	}
+	return slices.Index(c.nodes, n)
+}
+
+// coveredAt returns the units on a node that budgets cover.
+func (c *Cluster) coveredAt(node int) []*Victim {
+	table := c.engine.table
+	if !table.Covered(node) {
+		return nil
+	}
+	var refs []int32
+	for _, x := range table.Residents(node, 0) {
+		if x.Cover != noCover || x.Ref < 0 && len(table.Unit(^x.Ref).Covers) > 0 {
+			refs = append(refs, x.Ref)
+		}
+	}
+	return c.victims(c.nodes[node], refs)
+}
+
+// victimOf returns the unit that a pod on the node is evicted with.
+func (c *Cluster) victimOf(p *Pod, on *Node) *Victim {
+	if u := c.unitOfPod(p); u != nil {
+		return c.victimIn(u)
+	}
+	return NewPodVictim(p, on)
+}
+
+// overdrawn reports whether evicting the victim surely violates a budget.
+func (c *Cluster) overdrawn(v *Victim) bool {
+	for _, p := range v.Pods {
+		for _, b := range c.covers.budgets(c.coverOf(p)) {
+			if b.budget.Allowed <= 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// couplesNodes reports whether victims below a priority that are on different
+// nodes depend on each other, by a group or by a budget that could run out.
+func (c *Cluster) couplesNodes(priority int32) bool {
+	if slices.ContainsFunc(c.engine.units, func(u *groupUnit) bool { return u != nil && u.tally.Rank() < priority && len(u.shares) > 1 }) {
+		return true
+	}
+	under := make(map[*budgetEntry]int)
+	for i := range c.covers.sets {
+		for _, b := range c.covers.sets[i].over {
+			under[b] += c.covers.sets[i].pods
+		}
+	}
+	for b, n := range under {
+		if b.budget.Allowed > 0 && int(b.budget.Allowed) < n {
+			return true
+		}
+	}
+	return false
+}
+
+// amount is what a pod takes in one dimension.
+func (e *engine) amount(p *Pod, dim int) int64 {
+	if dim == 0 {
+		return 1
+	}
+	return p.Requests[e.names[dim]]
+}
+
+// laterView is a cluster once some of its pods are gone.
+type laterView struct {
+	*Cluster
+	left map[*Node][]*Pod // on the nodes that lose pods
+}
+
+func (v *laterView) PodsOn(n *Node) []*Pod {
+	if pods, changed := v.left[n]; changed {
+		return pods
+	}
+	return v.Cluster.PodsOn(n)
 }

@@ -1,8 +1,16 @@
 package preemption
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
 	"example.com/preemption/internal/testkit/size"
 )
 
@@ -77,6 +85,202 @@ func TestHooksLeaveFewNodes(t *testing.T) {
 		}
 		if begun > 150 {
 			t.Errorf("%s: %d dry runs for three decisions, want at most 150", x.name, begun)
+		}
+	}
+}
+
+// A confined gang gets the best of the plans that it gets rack by rack.
+func TestGangGetsTheBestRack(t *testing.T) {
+	t.Parallel()
+	const racks = 8
+	for name, s := range map[string]ClusterState{"no queues": gpuState(racks*nodesPerRack, 0, false), "queues": tenantState(racks*nodesPerRack, 0.3)} {
+		c := gpuCluster(t, s)
+		cost := func(change func(g *Gang, m *Pod)) score.Plan {
+			g := gpuGang(false)
+			for _, m := range g.Members {
+				if change(g, m); s.Queues != nil {
+					m.Queue = lender
+				}
+			}
+			r, err := new(Evaluator).PreemptGroup(t.Context(), c, g, BestPlacement{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r.Outcome != OutcomePreempt {
+				return score.Unreachable
+			}
+			return new(Evaluator).newTenancy(t.Context(), c, g.Priority, g.Members...).costOf(r.Victims...)
+		}
+		var each []score.Plan
+		for rack := range racks {
+			each = append(each, cost(func(_ *Gang, m *Pod) { m.NodeSelector = map[string]string{"rack": fmt.Sprint(rack)} }))
+		}
+		want := slices.MinFunc(each, score.Plan.Compare)
+		if got := cost(func(g *Gang, _ *Pod) { g.Within = "rack" }); got != want || !want.Reachable() {
+			t.Errorf("%s: the plan costs %+v, want %+v", name, got, want)
+		}
+	}
+}
+
+// A bound that is lost changes no answer, only how many of 1,000 nodes are searched.
+func TestTenantBoundsPrune(t *testing.T) {
+	t.Parallel()
+	for _, queue := range []string{lender, "leaf-0", "leaf-2"} {
+		for _, limited := range []bool{false, true} {
+			c, searched := gpuCluster(t, tenantState(1000, 0.3)), 0
+			if q := *c.Queues()[c.queueIndex(queue)]; limited {
+				q.Limit = c.QueueUse(queue)
+				if err := c.SetQueue(&q); err != nil {
+					t.Fatal(err)
+				}
+			}
+			e := &Evaluator{Filters: append(DefaultFilters(), hooked{hook: func(step string) {
+				if step == "Begin" {
+					searched++
+				}
+			}})}
+			for _, p := range gpuPreemptors(0) {
+				p.Queue = queue
+				if r, err := e.Preempt(t.Context(), c, p); err != nil || r.Outcome != OutcomePreempt {
+					t.Fatalf("%s, limited %t: %+v, %v", queue, limited, r, err)
+				}
+			}
+			if searched > 180 {
+				t.Errorf("%s, limited %t: %d nodes searched for three pods, want at most 180", queue, limited, searched)
+			}
+		}
+	}
+}
+
+// If the context ends, at whichever call of Eligible, that is the last call, and no decision rests
+// on the calls that were left out.
+func TestTenantsHonourTheContext(t *testing.T) {
+	t.Parallel()
+	c, p, g := gpuCluster(t, tenantState(200, 0.3)), inLender(gpuPreemptors(0))[0], gpuGang(false)
+	inLender(g.Members)
+	for way, ask := range map[string]func(context.Context, *Evaluator) error{
+		"Preempt": func(ctx context.Context, e *Evaluator) error { _, err := e.Preempt(ctx, c, p); return err },
+		"Examine": func(ctx context.Context, e *Evaluator) error { _, err := e.Examine(ctx, c, p); return err },
+		"gang": func(ctx context.Context, e *Evaluator) error {
+			_, err := e.PreemptGroup(ctx, c, g, BestPlacement{})
+			return err
+		},
+	} {
+		for _, last := range []int{1, 20} {
+			ctx, cancel := context.WithCancel(t.Context())
+			calls := 0
+			err := ask(ctx, &Evaluator{Eligible: func(*Pod, *Victim, *Node) bool {
+				if calls++; calls == last {
+					cancel()
+				}
+				return true
+			}})
+			if cancel(); calls != last || !errors.Is(err, context.Canceled) {
+				t.Errorf("%s: %d calls, %v; want %d and the context's error", way, calls, err, last)
+			}
+		}
+	}
+}
+
+// A clone shares no memory with its original that either of them writes to,
+// whatever fields clusters come to have.
+func TestCloneSharesNothing(t *testing.T) {
+	c := cloneable(t)
+	k := c.Clone()
+	mine := map[uintptr]string{}
+	walk(reflect.ValueOf(c), "", func(at uintptr, path string) { mine[at] = path })
+	if len(mine) < 100 {
+		t.Fatalf("found only %d places in memory", len(mine))
+	}
+	seen := map[string]bool{}
+	walk(reflect.ValueOf(k), "", func(at uintptr, path string) {
+		if where, shared := mine[at]; shared && !seen[path] {
+			seen[path] = true
+			t.Errorf("the clone's %s is the original's %s", path, where)
+		}
+	})
+}
+
+// cloneable has something of everything.
+func cloneable(t *testing.T) *Cluster {
+	t.Helper()
+	state := ClusterState{
+		PodGroups:          []*PodGroup{{Namespace: "a", Name: "g", DisruptionMode: DisruptAll, Parent: "c"}},
+		CompositePodGroups: []*CompositePodGroup{{Namespace: "a", Name: "c"}},
+		DisruptionBudgets: []*PodDisruptionBudget{
+			{Namespace: "a", Name: "b", Allowed: 1, Selector: &Selector{MatchLabels: map[string]string{"app": "x"}}},
+			{Namespace: "a", Name: "all", Selector: &Selector{}},
+			{Namespace: "b", Name: "out", Selector: &Selector{}},
+		},
+	}
+	for i := range 3 {
+		n := &Node{Name: fmt.Sprint("n", i), Allocatable: Resources{CPU: 4, PodCount: 9, "odd": 1}}
+		state.Nodes = append(state.Nodes, n)
+		for j := range 4 {
+			p := &Pod{Namespace: "a", Name: fmt.Sprintf("p%d%d", i, j), NodeName: n.Name, Priority: int32(j), Requests: Resources{CPU: 1},
+				Labels: map[string]string{"app": "x"}}
+			if j > 1 {
+				p.Group = "g"
+			}
+			state.Pods = append(state.Pods, p)
+		}
+		state.Pods = append(state.Pods, &Pod{Namespace: "a", Name: fmt.Sprint("h", i), NominatedNode: n.Name, Requests: Resources{CPU: 1}})
+	}
+	for i := range 9 {
+		state.Pods = append(state.Pods, &Pod{Namespace: "b", Name: fmt.Sprint("o", i), NodeName: "n0", Requests: Resources{fmt.Sprint("odd", i): 1}})
+	}
+	c, err := NewCluster(state)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Removals leave numbers to be used again.
+	for _, err := range []error{c.RemovePod("b", "o1"), c.RemovePod("a", "p03"), c.RemoveBudget("b", "out")} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return c
+}
+
+// Types that nobody writes to once they are made.
+var immutable = map[reflect.Type]bool{
+	reflect.TypeFor[*Node](): true, reflect.TypeFor[*Pod](): true, reflect.TypeFor[*Victim](): true,
+	reflect.TypeFor[*PodDisruptionBudget](): true, reflect.TypeFor[*PodGroup](): true, reflect.TypeFor[*CompositePodGroup](): true,
+	reflect.TypeFor[columnar.Unit](): true,
+}
+
+// walk calls found for every place in memory that can be written to through v.
+func walk(v reflect.Value, path string, found func(at uintptr, path string)) {
+	if !v.IsValid() || immutable[v.Type()] || v.Type().PkgPath() == "sync" || strings.HasSuffix(path, ".covers[]") {
+		return
+	}
+	switch v.Kind() {
+	case reflect.Pointer:
+		if !v.IsNil() && len(path) < 200 {
+			found(v.Pointer(), path)
+			walk(v.Elem(), path, found)
+		}
+	case reflect.Slice:
+		if v.Cap() > 0 {
+			found(v.Pointer(), path)
+		}
+		for i := range v.Len() {
+			walk(v.Index(i), path+"[]", found)
+		}
+	case reflect.Map:
+		if !v.IsNil() {
+			found(v.Pointer(), path)
+		}
+		for it := v.MapRange(); it.Next(); {
+			walk(it.Value(), path+"{}", found)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			walk(v.Field(i), path+"."+v.Type().Field(i).Name, found)
+		}
+	case reflect.Array:
+		for i := range v.Len() {
+			walk(v.Index(i), path+"[]", found)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -246,6 +247,314 @@ func TestBudgetIndexByKeys(t *testing.T) {
 			}
 			if got := x.over(Release138, p); !slices.Equal(got, want) {
 				t.Errorf("budgets for keys %04b, labels %v: %v, want %v", filed, p.Labels, got, want)
+			}
+		}
+	}
+}
+
+// shuns is a monotone filter that refuses to share a node with certain pods, and
+// counts how often it is asked.
+type shuns struct {
+	pod   func(*Pod) bool
+	asked *int
+}
+
+func (shuns) Name() string { return "Shuns" }
+
+func (s shuns) Prepare(_ *Pod, v View) (Prepared, error) { return preparedShuns{s, v}, nil }
+
+type preparedShuns struct {
+	shuns
+	view View
+}
+
+func (preparedShuns) Monotone() bool { return true }
+
+func (s preparedShuns) Begin(n *Node) (DryRun, error) {
+	r := &shunsRun{preparedShuns: s, node: n}
+	for _, p := range s.view.PodsOn(n) {
+		_ = r.Add(p, n)
+	}
+	return r, nil
+}
+
+type shunsRun struct {
+	preparedShuns
+	node *Node
+	n    int
+}
+
+func (r *shunsRun) Add(p *Pod, on *Node) error {
+	if on == r.node && r.pod(p) {
+		r.n++
+	}
+	return nil
+}
+
+func (r *shunsRun) Remove(p *Pod, on *Node) error {
+	if on == r.node && r.pod(p) {
+		r.n--
+	}
+	return nil
+}
+
+func (r *shunsRun) Fits() (Status, error) {
+	*r.asked++
+	if r.n > 0 {
+		return Status{Code: Unschedulable, Reasons: []string{"it is shunned"}}, nil
+	}
+	return Status{}, nil
+}
+
+// TestFilterRuns: a filter of the caller's that rejects nothing is run at most
+// twice on a node that is evaluated, instead of once a pod.
+func TestFilterRuns(t *testing.T) {
+	c := workload{nodes: 200, pods: 50}.cluster(benchSeed)
+	p := asking(16, 32)
+	_, _, evaluated := searchStats(t, c, p)
+	asked := 0
+	e := &Evaluator{Filters: append(DefaultFilters(), shuns{func(*Pod) bool { return false }, &asked})}
+	r, err := e.Preempt(context.Background(), c, p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// With a judge the search cannot give up early on a node, so it may evaluate
+	// some more.
+	if r.FilterRuns == 0 || r.FilterRuns > 4*evaluated {
+		t.Errorf("%d filter runs, want at most 2 on each of some %d nodes", r.FilterRuns, evaluated)
+	}
+	x, err := e.Examine(context.Background(), c, p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if x.Node != r.Node || x.FilterRuns < 10*r.FilterRuns {
+		t.Errorf("Examine: node %s in %d runs, Preempt: node %s in %d", x.Node.Name, x.FilterRuns, r.Node.Name, r.FilterRuns)
+	}
+	perNode := map[string]int{}
+	for i := range x.Nodes {
+		perNode[x.Nodes[i].Node.Name] = x.Nodes[i].FilterRuns
+	}
+	if n := perNode[x.Node.Name]; n < 50 {
+		t.Errorf("the twin ran the filters %d times on a node of 50 pods", n)
+	}
+}
+
+// TestFilterRunsOnRejection: where a filter rejects what arithmetic keeps, it goes
+// one by one.
+func TestFilterRunsOnRejection(t *testing.T) {
+	for _, rejected := range []int{1, 20, 49} {
+		s := ClusterState{Nodes: []*Node{{Name: "n", Allocatable: Resources{CPU: 50, PodCount: 110}}}}
+		for i := range 50 {
+			s.Pods = append(s.Pods, &Pod{Name: fmt.Sprint("p", i), UID: fmt.Sprint(i), NodeName: "n", Priority: int32(100 - i), Requests: Resources{CPU: 1}})
+		}
+		c, err := NewCluster(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		asked := 0
+		e := &Evaluator{Filters: append(DefaultFilters(), shuns{func(p *Pod) bool { return p.Name == fmt.Sprint("p", rejected) }, &asked})}
+		preemptor := &Pod{Name: "high", Priority: 1000, Requests: Resources{CPU: 1}}
+		r, err := e.Preempt(context.Background(), c, preemptor)
+		if err != nil {
+			t.Fatal(err)
+		}
+		slow, err := e.preemptSlow(context.Background(), c, preemptor)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if a, b := inShort(r), inShort(slow); a != b {
+			t.Errorf("engine: %s\ntwin: %s", a, b)
+		}
+		// As it is, beside what arithmetic keeps, beside nobody, and then one by one.
+		if most := 3 + 50; r.FilterRuns > most {
+			t.Errorf("pod %d is rejected: %d filter runs, want at most %d (one by one: %d)", rejected, r.FilterRuns, most, slow.FilterRuns)
+		}
+	}
+}
+
+// TestFiltersAreSorted: every filter is either computed by the engine or asked,
+// and never neither. A filter added to the default ones that the engine does not
+// compute would take every decision off the fast path.
+func TestFiltersAreSorted(t *testing.T) {
+	kinds := func(s sortedFilters) (n int) {
+		for _, some := range []bool{len(s.rules) > 0, s.ports, s.resources, len(s.own) > 0} {
+			if some {
+				n++
+			}
+		}
+		return n
+	}
+	fits := func(*Pod, *Node) Status { return Status{} }
+	filters := append(DefaultFilters(), NodeFilter("Own", fits), shuns{}, FilterFunc(nil))
+	for _, f := range filters {
+		for _, given := range [][]Filter{{f}, {All(f)}} {
+			if n := kinds(sortFilters(given)); n != 1 {
+				t.Errorf("%s is sorted into %d kinds, want 1", f.Name(), n)
+			}
+		}
+	}
+
+	// The default filters that the engine does not compute are absent for a plain pod.
+	c := workload{nodes: 2, pods: 2}.cluster(benchSeed)
+	var active activeFilters
+	if active.prepare(sortedDefaults.own, asking(1, 1), c) != nil || active.dryRun || len(active.onNode) > 0 {
+		t.Errorf("default filters have to be asked about a plain pod: %+v", active)
+	}
+}
+
+// Filters are asked about nodes that arithmetic leaves in question, and about no
+// other: none where nothing helps, a few where the status of every node is known.
+func TestFiltersAreAskedAboutNodesInQuestion(t *testing.T) {
+	c := workload{nodes: 2000, pods: 30}.cluster(benchSeed)
+	noOp := append(DefaultFilters(), atMostOne{app: "none"})
+	known := func(*Node) (Status, bool) { return Status{Code: Unschedulable}, true }
+	for _, x := range []struct {
+		name      string
+		e         Evaluator
+		preemptor *Pod
+		want      Outcome
+		most      int // runs of filters
+	}{
+		{"nothing helps", Evaluator{Filters: noOp}, asking(100_000, 1), OutcomeUnhelpful, 0},
+		{"nothing helps, and all is known", Evaluator{Filters: noOp, Statuses: known}, asking(100_000, 1), OutcomeUnhelpful, 0},
+		{"some node helps", Evaluator{Filters: noOp}, asking(4, 8), OutcomePreempt, 100},
+		{"some node helps, and all is known", Evaluator{Filters: noOp, Statuses: known}, asking(4, 8), OutcomePreempt, 100},
+	} {
+		r, err := x.e.Preempt(context.Background(), c, x.preemptor)
+		if err != nil || r.Outcome != x.want || r.FilterRuns > x.most {
+			t.Errorf("%s: %v, %v, filters run %d times; want %v and at most %d", x.name, r, err, r.FilterRuns, x.want, x.most)
+		}
+		if x.want == OutcomePreempt && r.FilterRuns == 0 {
+			t.Errorf("%s: no filter was asked", x.name)
+		}
+	}
+}
+
+// Whichever hook ends the context, at whichever call, few calls follow: at most those for one node
+// or one placement, never a loop over all nodes or candidates.
+func TestHooksAreNotAskedAfterTheContextEnds(t *testing.T) {
+	t.Parallel()
+	c, p := gpuCluster(t, gpuState(300, 0, false)), gpuPod("a", 8, 2)
+	refused := Status{Code: Unschedulable}
+	tie := func(call func()) Order { return Order{"tie", func(_, _ *Candidate) int { call(); return 0 }} }
+	with := func(f Filter) Evaluator { return Evaluator{Filters: append(DefaultFilters(), f)} }
+	hooks := map[string]func(call func()) Evaluator{
+		"order first": func(call func()) Evaluator { return Evaluator{Orders: []Order{tie(call)}} },
+		"order later": func(call func()) Evaluator { return Evaluator{Orders: []Order{FewestViolations, tie(call)}} },
+		"Eligible": func(call func()) Evaluator {
+			return Evaluator{Eligible: func(_ *Pod, v *Victim, _ *Node) bool { call(); return v.Pods[0].Requests[benchGPU] == 0 }}
+		},
+		"Accept": func(call func()) Evaluator {
+			return Evaluator{Accept: func(*Pod, *Node, []*Victim) Status { call(); return refused }}
+		},
+		"Compare": func(call func()) Evaluator {
+			return Evaluator{Compare: func(a, b *Victim) int { call(); return CompareImportance(b, a) }}
+		},
+		"Statuses": func(call func()) Evaluator {
+			return Evaluator{Statuses: func(*Node) (Status, bool) { call(); return refused, true }}
+		},
+		"NodeFilter": func(call func()) Evaluator {
+			return with(NodeFilter("no", func(*Pod, *Node) Status { call(); return refused }))
+		},
+		"NodeFilterBy": func(call func()) Evaluator {
+			return with(NodeFilterBy("no", func(*Pod) int { return 0 }, func(int, *Node) Status { call(); return refused }))
+		},
+		"PodsFilter": func(call func()) Evaluator {
+			return with(PodsFilter("yes", false, func(*Pod, *Node, []*Pod) Status { call(); return Status{} }))
+		},
+	}
+	g := gpuGang(true)
+	g.Members = g.Members[:3]
+	ways := map[string]func(ctx context.Context, e *Evaluator) error{
+		"Preempt": func(ctx context.Context, e *Evaluator) error { _, err := e.Preempt(ctx, c, p); return err },
+		"Examine": func(ctx context.Context, e *Evaluator) error { _, err := e.Examine(ctx, c, p); return err },
+		"given":   func(ctx context.Context, e *Evaluator) error { _, err := e.PreemptGroup(ctx, c, g, nil); return err },
+		"best": func(ctx context.Context, e *Evaluator) error {
+			_, err := e.PreemptGroup(ctx, c, g, BestPlacement{})
+			return err
+		},
+	}
+	for hook, evaluator := range hooks {
+		most := 65
+		if hook == "Compare" {
+			most = 250 // a sort of one node's pods
+		}
+		for way, ask := range ways {
+			for _, last := range []int{1, 100, 1000} {
+				ctx, cancel := context.WithCancel(t.Context())
+				calls := 0
+				e := evaluator(func() {
+					if calls++; calls == last {
+						cancel()
+					}
+				})
+				if err := ask(ctx, &e); calls > last+most || err != nil && !errors.Is(err, context.Canceled) {
+					t.Errorf("%s, %s: %d calls after call %d ended the context; %v", way, hook, calls-last, last, err)
+				}
+				cancel()
+			}
+		}
+	}
+}
+
+// The first queries after updates compute what these left stale. They do so at the same time here,
+// with no query before them; run it with -race.
+func TestFirstQueriesRace(t *testing.T) {
+	s := workload{nodes: 150, pods: 8, budgets: 100, covered: 0.3, groups: true}.state(benchSeed)
+	c, twin := gpuCluster(t, s), gpuCluster(t, s)
+	p, g := asking(16, 32), benchGang(4)
+	e := &Evaluator{Filters: append(DefaultFilters(), NodeFilterBy("any", func(*Pod) int { return 0 }, func(int, *Node) Status { return Status{} }))}
+	preempt := func(c *Cluster) string {
+		r, err := e.Preempt(t.Context(), c, p)
+		if err != nil {
+			return err.Error()
+		}
+		return inShort(r)
+	}
+	queries := []func(c *Cluster) string{
+		preempt,
+		func(c *Cluster) string { return preempt(c.Clone()) },
+		func(c *Cluster) string {
+			x, err := e.Examine(t.Context(), c, p)
+			if err != nil {
+				return err.Error()
+			}
+			return inShort(&x.Result)
+		},
+		func(c *Cluster) string {
+			r, err := e.PreemptGroup(t.Context(), c, g, BestPlacement{})
+			if err != nil {
+				return err.Error()
+			}
+			return r.Explain()
+		},
+	}
+	for round := range size.Of(3, 10) {
+		budget, node := *s.DisruptionBudgets[round], *s.Nodes[round]
+		budget.Allowed = int32(round % 2)
+		for _, c := range []*Cluster{c, twin} {
+			for i := round; i < len(s.Pods); i += 17 {
+				replacePod(t, c, s.Pods[i])
+			}
+			if err := errors.Join(c.SetBudget(&budget), c.UpdateNode(&node)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got, start := make([]string, 2*len(queries)), make(chan struct{})
+		var all sync.WaitGroup
+		for i := range got {
+			all.Add(1)
+			go func() {
+				defer all.Done()
+				<-start
+				got[i] = queries[i%len(queries)](c)
+			}()
+		}
+		close(start)
+		all.Wait()
+		for i := range got {
+			if want := queries[i%len(queries)](twin); got[i] != want {
+				t.Fatalf("round %d, query %d: %s\nwant %s", round, i, got[i], want)
 			}
 		}
 	}

@@ -3,6 +3,8 @@ package preemption_test
 import (
 	"context"
 	"fmt"
+	"log"
+	"math"
 	"time"
 
 	"example.com/preemption"
@@ -133,4 +135,142 @@ func ExampleFirstNode() {
 	fmt.Println(result.Assignments[0].Node.Name, "loses", result.Delete)
 	// Output:
 	// n2 loses [default/batch-2 default/batch-3]
+}
+
+// A team takes its guarantee back from one that has borrowed it, although its pod has the lower
+// priority. The borrower's job is elastic, and only shrinks.
+func ExampleQueue() {
+	gpus := func(n int64) preemption.Resources { return preemption.Resources{"gpu": n} }
+	state := preemption.ClusterState{
+		Queues:    []*preemption.Queue{{Name: "ads", Guarantee: gpus(4)}, {Name: "research", Guarantee: gpus(4)}},
+		Nodes:     []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{"gpu": 8, preemption.PodCount: 110}}},
+		PodGroups: []*preemption.PodGroup{{Namespace: "research", Name: "train", DisruptionMode: preemption.DisruptAll, MinCount: 2}},
+	}
+	for i := range 4 {
+		state.Pods = append(state.Pods, &preemption.Pod{Namespace: "research", Name: fmt.Sprint("train-", i), Queue: "research",
+			Group: "train", NodeName: "n", Priority: int32(100 - i), Requests: gpus(2)})
+	}
+	c, err := preemption.NewCluster(state)
+	if err != nil {
+		log.Fatal(err)
+	}
+	pod := &preemption.Pod{Namespace: "ads", Name: "rank", Queue: "ads", Requests: gpus(2)}
+	r, err := new(preemption.Evaluator).Preempt(context.Background(), c, pod)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(r.Outcome, r.Delete)
+	fmt.Println(r.Borrowings[0])
+	// Output:
+	// preempt [research/train-3]
+	// queue research is over its guarantee of gpu by 4: it uses 8 and is guaranteed 4
+}
+
+func gpus(n int64) preemption.Resources { return preemption.Resources{"gpu": n} }
+
+// gpuCluster returns a cluster of one node, named "n", with so many GPUs.
+func gpuCluster(n int64, queues []*preemption.Queue, groups []*preemption.PodGroup, pods ...*preemption.Pod) *preemption.Cluster {
+	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{"gpu": n, preemption.PodCount: math.MaxInt32}}
+	c, err := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{node}, Queues: queues, PodGroups: groups, Pods: pods})
+	if err != nil {
+		log.Fatal(err)
+	}
+	return c
+}
+
+// job returns a pod in its queue's namespace. It is pending if node is "".
+func job(queue, name, node string, priority int32, n int64) *preemption.Pod {
+	return &preemption.Pod{Namespace: queue, Name: name, Queue: queue, NodeName: node, Priority: priority, Requests: gpus(n)}
+}
+
+func printDecision(e preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) {
+	r, err := e.Preempt(context.Background(), c, p)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(p.Name+":", r.Outcome, r.Delete)
+}
+
+// A scheduler that admits whole jobs by quota, and leaves nodes to another, makes up one node that has
+// all of the quota. Each job is one pod on it.
+func ExampleQueue_quotaWithoutNodes() {
+	queues := []*preemption.Queue{{Name: "ads", Guarantee: gpus(60)}, {Name: "research", Guarantee: gpus(40)}}
+	c := gpuCluster(60+40, queues, nil, job("research", "train", "n", 5, 40), job("research", "sweep", "n", 1, 50))
+	printDecision(preemption.Evaluator{}, c, job("ads", "rank", "", 0, 30))
+	// Output:
+	// rank: preempt [research/sweep]
+}
+
+// Ads lends at most 2 of its 6 GPUs, so that the others are free at once. All other teams go below one
+// parent, whose limit is the capacity less what ads keeps.
+func ExampleQueue_lendingLimit() {
+	const capacity, kept = 10, 6 - 2
+	c := gpuCluster(capacity, []*preemption.Queue{
+		{Name: "ads", Guarantee: gpus(6)},
+		{Name: "others", Limit: gpus(capacity - kept)},
+		{Name: "research", Parent: "others", Guarantee: gpus(4)},
+	}, nil, job("research", "train", "n", 0, 4))
+	printDecision(preemption.Evaluator{}, c, job("research", "small", "", 0, 2))
+	printDecision(preemption.Evaluator{}, c, job("research", "large", "", 0, 3))
+	// Output:
+	// small: fits []
+	// large: unhelpful []
+}
+
+// The guarantees stay as configured, and are never touched. Beyond them a team may evict up to its fair
+// share, from teams above theirs. The package fairshare computes such shares.
+func ExampleQueue_guaranteeBesideFairShare() {
+	queues := []*preemption.Queue{{Name: "ads", Guarantee: gpus(2)}, {Name: "research", Guarantee: gpus(2)}}
+	c := gpuCluster(8, queues, nil, job("ads", "rank", "n", 0, 2), job("research", "train", "n", 9, 4), job("research", "sweep", "n", 1, 2))
+	shares := map[string]int64{"ads": 4, "research": 4}
+	e := preemption.Evaluator{AnyClaim: true, Eligible: func(p *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		theirs := v.Pods[0].Queue
+		withinShare := c.QueueUse(p.Queue)["gpu"]+p.Requests["gpu"] <= shares[p.Queue]
+		return theirs == p.Queue || withinShare && c.QueueUse(theirs)["gpu"] > shares[theirs]
+	}}
+	printDecision(e, c, job("ads", "within", "", 0, 2))
+	printDecision(e, c, job("ads", "beyond", "", 0, 3))
+	// Output:
+	// within: preempt [research/sweep]
+	// beyond: unhelpful []
+}
+
+// An elastic group ends only if all its pods may be evicted. So sparing one lets it shrink, but never end.
+func ExamplePodGroup_shrinkButNeverEnd() {
+	var pods []*preemption.Pod
+	for i := range 4 {
+		pods = append(pods, job("", fmt.Sprint("train-", i), "n", int32(4-i), 1))
+		pods[i].Group = "train"
+	}
+	c := gpuCluster(4, nil, []*preemption.PodGroup{{Name: "train", DisruptionMode: preemption.DisruptAll, MinCount: 2}}, pods...)
+	e := preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return v.Pods[0].Name != "train-0"
+	}}
+	printDecision(e, c, job("", "small", "", 9, 2))
+	printDecision(e, c, job("", "large", "", 9, 3))
+	// Output:
+	// small: preempt [/train-2 /train-3]
+	// large: unhelpful []
+}
+
+// Quotas count GPUs in thousandths. A filter adds that a share has to fit on one device: here 600 are
+// free, but on two.
+func ExampleQueue_sharedGPUs() {
+	queues := []*preemption.Queue{{Name: "ads", Guarantee: gpus(1000)}, {Name: "research", Guarantee: gpus(1000)}}
+	device := map[string]int{"notebook": 0, "sweep": 1}
+	c := gpuCluster(2000, queues, nil, job("research", "notebook", "n", 5, 700), job("research", "sweep", "n", 1, 700))
+	oneDevice := func(p *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) preemption.Status {
+		var used [2]int64
+		for _, other := range pods {
+			used[device[other.Name]] += other.Requests["gpu"]
+		}
+		if min(used[0], used[1])+p.Requests["gpu"] > 1000 {
+			return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"no device has room"}}
+		}
+		return preemption.Status{}
+	}
+	filters := append(preemption.DefaultFilters(), preemption.PodsFilter("OneDevice", true, oneDevice))
+	printDecision(preemption.Evaluator{Filters: filters}, c, job("ads", "rank", "", 0, 500))
+	// Output:
+	// rank: preempt [research/sweep]
 }

@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"fmt"
 	"slices"
 )
 
@@ -88,3 +89,275 @@ func (r *funcRun) Remove(p *Pod, on *Node) error {
 }
 
 func (r *funcRun) Fits() (Status, error) { return r.f(r.preemptor, r.node, r.pods), nil }
+
+// All returns a filter that takes a pod if all the filters do. They are asked in
+// order and the first refusal is returned unchanged.
+func All(filters ...Filter) Filter { return all(slices.Clone(filters)) }
+
+type all []Filter
+
+func (all) Name() string { return "All" }
+
+func (a all) Prepare(preemptor *Pod, view View) (Prepared, error) {
+	var prepared preparedAll
+	for i, f := range a {
+		if f == nil {
+			return nil, fmt.Errorf("filter %d is nil", i)
+		}
+		p, err := f.Prepare(preemptor, view)
+		if err != nil {
+			return nil, &FilterError{Filter: f.Name(), Err: err}
+		}
+		prepared = prepared.with(f, p, preemptor, view)
+	}
+	if len(prepared) == 0 {
+		return nil, nil
+	}
+	return prepared, nil
+}
+
+// FilterError says which filter of several failed.
+type FilterError struct {
+	Filter string
+	Err    error
+}
+
+func (e *FilterError) Error() string { return "filter " + e.Filter + ": " + e.Err.Error() }
+
+// Unwrap returns the filter's own error.
+func (e *FilterError) Unwrap() error { return e.Err }
+
+type namedPrepared struct {
+	name string
+	Prepared
+}
+
+type preparedAll []namedPrepared
+
+// with adds what a filter's Prepare returned, and puts the filter's preFilter in front.
+func (a preparedAll) with(f Filter, p Prepared, preemptor *Pod, view View) preparedAll {
+	if rule, ok := f.(nodeFilter); ok && rule.preFilter != nil {
+		if first := rule.preFilter(preemptor, view); first != nil {
+			a = slices.Insert(a, 0, namedPrepared{f.Name(), first})
+		}
+	}
+	if p != nil {
+		a = append(a, namedPrepared{f.Name(), p})
+	}
+	return a
+}
+
+func (a preparedAll) Monotone() bool {
+	for _, p := range a {
+		if !monotone(p.Prepared) {
+			return false
+		}
+	}
+	return true
+}
+
+// monotone reports whether p declares itself so.
+func monotone(p Prepared) bool {
+	m, ok := p.(interface{ Monotone() bool })
+	return ok && m.Monotone()
+}
+
+func (a preparedAll) Begin(node *Node) (DryRun, error) {
+	run := &allRun{}
+	run.steps = run.few[:0]
+	for i, p := range a {
+		d, err := p.Begin(node)
+		if err != nil {
+			return nil, &FilterError{p.name, err}
+		}
+		if d != (fitsEverywhere{}) { // which need not be asked, nor told
+			run.steps = append(run.steps, namedRun{p.name, i, d})
+		}
+	}
+	return run, nil
+}
+
+type namedRun struct {
+	name string
+	at   int // its filter's place
+	DryRun
+}
+
+type allRun struct {
+	steps   []namedRun
+	few     [2]namedRun // memory for as many as there mostly are
+	refused DryRun      // the member that refused last, nil if none did
+}
+
+func (r *allRun) Add(p *Pod, on *Node) error {
+	for i := range r.steps {
+		s := &r.steps[i]
+		if err := s.Add(p, on); err != nil {
+			return &FilterError{s.name, err}
+		}
+	}
+	return nil
+}
+
+func (r *allRun) Remove(p *Pod, on *Node) error {
+	for i := range r.steps {
+		s := &r.steps[i]
+		if err := s.Remove(p, on); err != nil {
+			return &FilterError{s.name, err}
+		}
+	}
+	return nil
+}
+
+func (r *allRun) Fits() (status Status, err error) {
+	for i := range r.steps {
+		s := &r.steps[i]
+		if status, err = s.Fits(); err != nil {
+			return Status{}, &FilterError{s.name, err}
+		}
+		if status.Code != Fits {
+			if status.Filter == "" {
+				status.Filter = s.name
+			}
+			r.refused = s.DryRun
+			return
+		}
+	}
+	return Status{}, nil
+}
+
+// takes is Fits without saying why not.
+func (r *allRun) takes() (bool, error) {
+	for i := range r.steps {
+		s := &r.steps[i]
+		if x, ok := s.DryRun.(*resourcesRun); ok {
+			if !x.takes() {
+				r.refused = x
+				return false, nil
+			}
+			continue
+		}
+		status, err := s.Fits()
+		if err != nil {
+			return false, &FilterError{s.name, err}
+		}
+		if status.Code != Fits {
+			r.refused = s.DryRun
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// finish tells the members that the dry run is over.
+func (r *allRun) finish() {
+	for i := range r.steps {
+		finish(r.steps[i].DryRun)
+	}
+}
+
+// finish tells a dry run that it is over, or will go on with every pod in place, so that the
+// next can have its memory.
+func finish(d DryRun) {
+	if r, ok := d.(interface{ finish() }); ok {
+		r.finish()
+	}
+}
+
+func (r *allRun) withoutQuirks() {
+	for i := range r.steps {
+		withoutQuirks(r.steps[i].DryRun)
+	}
+}
+
+// withoutQuirks has a dry run, from which no pod is removed yet, answer as it will once the victims
+// are gone, even where kube-scheduler's does not.
+func withoutQuirks(d DryRun) {
+	if r, ok := d.(interface{ withoutQuirks() }); ok {
+		r.withoutQuirks()
+	}
+}
+
+// anyOrder reports whether nobody can tell in which order pods come and go: all the
+// filters are this package's own.
+func anyOrder(p Prepared) bool {
+	switch p := p.(type) {
+	case preparedAll:
+		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !anyOrder(x.Prepared) })
+	case *preparedSpread, *preparedAffinity:
+		return true
+	}
+	return nodeLocal(p)
+}
+
+// nodeLocal reports whether all the filters are known to ignore the pods of other nodes.
+func nodeLocal(p Prepared) bool {
+	switch p := p.(type) {
+	case preparedAll:
+		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !nodeLocal(x.Prepared) })
+	case *preparedResources, *preparedPorts, preparedNodeFilter, fitsEverywhere:
+		return true
+	}
+	return false
+}
+
+// Shortfalls details the last refusal, if the member that refused does.
+func (r *allRun) Shortfalls() []Shortfall { return shortfalls(r.refused) }
+
+// Cause is that of the member that refused last.
+func (r *allRun) Cause() Cause { return causeOf(Status{Code: Unschedulable}, r.refused) }
+
+// A Cause says which pod, port or domain made a filter reject a node. The zero value says nothing.
+// Amounts of resources are a [Shortfall] instead.
+type Cause struct {
+	Kind CauseKind
+	// Pod holds the host port, or is the other party of an anti-affinity.
+	Pod  *Pod
+	Port HostPort
+	// TopologyKey is the node label in question, and Domain the node's value of it.
+	TopologyKey, Domain string
+	// Skew is what the domain would have with the preemptor, MaxSkew what is allowed.
+	Skew, MaxSkew int
+}
+
+// A CauseKind says which fields of a [Cause] are set.
+type CauseKind uint8
+
+// The values of [CauseKind].
+const (
+	CauseNone                 CauseKind = iota
+	CauseHostPort                       // Pod holds Port
+	CauseAffinity                       // the domain has no pod that the preemptor's affinity requires
+	CauseAntiAffinity                   // the preemptor's anti-affinity matches Pod, in the domain
+	CauseExistingAntiAffinity           // the anti-affinity of Pod, in the domain, matches the preemptor
+	CauseSkew                           // the domain's Skew would exceed MaxSkew
+	CauseMissingLabel                   // the node lacks TopologyKey
+)
+
+// String describes the cause in a few words, which may change. It is empty for the zero value.
+func (c Cause) String() string {
+	domain := c.TopologyKey + "=" + c.Domain
+	switch c.Kind {
+	case CauseHostPort:
+		return fmt.Sprintf("%s holds host port %d/%s", c.Pod, c.Port.Port, c.Port.protocol())
+	case CauseAffinity:
+		return "no pod in " + domain + " matches the pod's affinity"
+	case CauseAntiAffinity:
+		return fmt.Sprintf("the pod's anti-affinity matches %s in %s", c.Pod, domain)
+	case CauseExistingAntiAffinity:
+		return fmt.Sprintf("the anti-affinity of %s in %s matches the pod", c.Pod, domain)
+	case CauseSkew:
+		return fmt.Sprintf("%s would have a skew of %d, above maxSkew %d", domain, c.Skew, c.MaxSkew)
+	case CauseMissingLabel:
+		return "the node has no label " + c.TopologyKey
+	}
+	return ""
+}
+
+// causeOf returns the cause of the status that the dry run gave last.
+func causeOf(status Status, d DryRun) Cause {
+	if c, ok := d.(interface{ Cause() Cause }); ok && !status.Fits() {
+		return c.Cause()
+	}
+	return Cause{}
+}

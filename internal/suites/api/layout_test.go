@@ -38,14 +38,14 @@ func sources(t *testing.T) (files, tests []string) {
 // layers lists the root's files by layer, lowest first. A file belongs to the last
 // layer that has a matching pattern.
 var layers = []struct{ name, patterns string }{
-	{"model", "pod.go node.go selector.go constraints.go amount.go"},
-	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go status.go " +
-		"fit.go reprieve.go trace.go best.go policy.go eligibility.go candidate.go sampling.go queue.go"},
-	{"state", "cluster*.go budgetindex.go"},
-	{"decision", "evaluator.go query.go extender.go result.go examination.go"},
-	{"engine", "engine*.go cluster_reads.go"},
+	{"model", "pod.go node.go selector.go constraints.go"},
+	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go " +
+		"fit.go reprieve.go trace.go best.go policy.go candidate.go sampling.go queue.go"},
+	{"state", "cluster*.go"},
+	{"decision", "evaluator.go query.go result.go examination.go"},
+	{"engine", "engine*.go"},
 	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
-	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go deprecated.go"},
+	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go"},
 }
 
 // layerOf returns the index of a file's layer, or -1.
