@@ -37,10 +37,10 @@ func TestGangsAgainstGangs(t *testing.T) {
 	all := slices.DeleteFunc(gpuCases(t), func(x *cases.Case) bool { return len(x.Preemptor.Members) == 1 })
 	best := preemption.BestPlacement{}
 	judge(t, all, 29, []way{
-		{"best", best, nil, count{21, 21, 0}, count{}},
-		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 }, count{15, 15, 0}, count{}},
-		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{}},
-		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{}},
+		{"best", best, nil, count{21, 21, 0}, count{616, 615, 0}},
+		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 }, count{15, 15, 0}, count{448, 447, 0}},
+		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{205, 204, 1}},
+		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{616, 614, 0}},
 	})
 }
 
@@ -50,8 +50,8 @@ func TestMixedGangs(t *testing.T) {
 	all = slices.DeleteFunc(all, func(x *cases.Case) bool { return len(x.Gang().Members) == 1 })
 	protected := func(x *cases.Case, _ *preemption.Gang) bool { return x.Preemptor.Respect || x.Preemptor.PerOwner > 0 }
 	judge(t, all, 41, []way{
-		{"best", preemption.BestPlacement{}, nil, count{16, 15, 0}, count{}},
-		{"default with PDBs or Accept", nil, protected, count{5, 2, 0}, count{}},
+		{"best", preemption.BestPlacement{}, nil, count{16, 15, 0}, count{595, 563, 0}},
+		{"default with PDBs or Accept", nil, protected, count{5, 2, 0}, count{173, 112, 0}},
 	})
 }
 
@@ -140,6 +140,7 @@ func (n *count) add(t *testing.T, x *cases.Case, g *preemption.Gang, planner pre
 	}
 	if placed(r) == 0 {
 		n.missed++
+		t.Logf("%s: no plan: %s", x.Name, r.Reason)
 	}
 }
 
