@@ -91,9 +91,12 @@ func (t *tenancy) accessTo(id, priority int32, leaving bool) reclaim.Access {
 }
 
 // inQuestion reports whether its queue leaves a bound pod a possible victim, at any priority.
-func (t *tenancy) inQuestion(id int32) bool {
+func (t *tenancy) inQuestion(id int32) bool { return t.inQuestionIf(id, true) }
+
+// inQuestionIf is inQuestion for a pod whose priority is known to be lower or not.
+func (t *tenancy) inQuestionIf(id int32, lower bool) bool {
 	q, governed := t.cluster.queueOf(id)
-	return t.plan.Access(q, governed, true) != reclaim.Barred || t.cluster.isLeaving(id)
+	return t.plan.Access(q, governed, lower) != reclaim.Barred || t.cluster.isLeaving(id)
 }
 
 func (t *tenancy) victim(e *eviction) *Victim { return t.units[e.ID].victim }
@@ -102,9 +105,11 @@ func (t *tenancy) victim(e *eviction) *Victim { return t.units[e.ID].victim }
 func (t *tenancy) on(node int) []*eviction {
 	var list []*eviction
 	c := t.cluster
-	for ref := range c.engine.table.Ranks(node, 0) {
+	for ref, priority := range c.engine.table.Ranks(node, 0) {
 		if ref >= 0 {
-			list = t.appendPod(list, ref)
+			if t.inQuestionIf(ref, priority < t.priority) {
+				list = t.appendPod(list, ref)
+			}
 			continue
 		}
 		for _, e := range t.appendUnit(nil, c.engine.units[^ref]) {
@@ -207,9 +212,6 @@ func (t *tenancy) Err() error {
 
 // appendPod appends the eviction of a plain pod, if it is in question.
 func (t *tenancy) appendPod(list []*eviction, id int32) []*eviction {
-	if !t.inQuestion(id) {
-		return list
-	}
 	if e := t.evictionOf(id); e != nil && t.plan.AccessTo(e) != reclaim.Barred {
 		return append(list, e)
 	}
