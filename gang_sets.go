@@ -357,8 +357,8 @@ func (s *gangShape) zonesAt(floor int) (zones []victimset.Zone, least, most int)
 	zones = make([]victimset.Zone, 1+len(s.counted))
 	for z, pods := range s.skew.counts {
 		if s.counted[z] {
-			least := floor - int(pods)
-			zones[z+1] = victimset.Zone{Least: max(least, 0), Most: max(least+int(s.skew.constraint.MaxSkew), 0)}
+			short := floor - int(pods)
+			zones[z+1] = victimset.Zone{Least: max(short, 0), Most: max(short+int(s.skew.constraint.MaxSkew), 0)}
 			least, most = least+zones[z+1].Least, most+zones[z+1].Most
 		}
 	}
