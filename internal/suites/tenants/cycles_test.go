@@ -1,6 +1,7 @@
 package tenants
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -42,22 +43,23 @@ func contended(t *testing.T, seed uint64) simulate.World {
 		pods, at := 1, time.Duration(r.IntN(4))*time.Minute
 		if r.IntN(3) == 0 {
 			pods, job.Group = 2+r.IntN(2), gang.Name
-			gang.MinCount, w.Gangs = r.IntN(pods), append(w.Gangs, gang) // zero: it is not elastic
-			group := &preemption.PodGroup{Name: gang.Name, DisruptionMode: preemption.DisruptAll, MinCount: gang.MinCount}
+			least := r.IntN(pods) // zero: it is not elastic
+			gang.MinCount, w.Gangs = cmp.Or(least, pods), append(w.Gangs, gang)
+			group := &preemption.PodGroup{Name: gang.Name, DisruptionMode: preemption.DisruptAll, MinCount: least}
 			state.PodGroups = append(state.PodGroups, group)
 		}
 		for k := range pods {
 			p := job
 			p.Name = fmt.Sprint(gang.Name, "-", k)
 			p.UID, p.Owner = p.Name, preemption.Owner{Kind: "ReplicaSet", Name: p.Name}
-			gang.Members, w.Arrivals = append(gang.Members, &p), append(w.Arrivals, simulate.Arrival{At: at, Pod: &p})
+			w.Arrivals = append(w.Arrivals, simulate.Arrival{At: at, Pod: &p})
 		}
 	}
 	w.Cluster = fixture.NewCluster(t, state)
 	return w
 }
 
-// The rules do not rule out every cycle, so this holds the number of those that are left.
+// The rules do not rule out every cycle, but none is left among these clusters.
 func TestClustersSettle(t *testing.T) {
 	t.Parallel()
 	clusters, evicting, gangs, endless := size.Of(150, 6000), 0, 0, 0
@@ -76,7 +78,7 @@ func TestClustersSettle(t *testing.T) {
 		}
 	}
 	t.Logf("%d clusters, %d with evictions, %d by gangs; %d never settle", clusters, evicting, gangs, endless)
-	if want := size.Of(0, 0); endless != want || evicting < clusters/3 || gangs < clusters/15 {
-		t.Errorf("want %d that never settle, evictions in a third, and by gangs in a fifteenth", want)
+	if endless > 0 || evicting < clusters/3 || gangs < clusters/10 {
+		t.Error("want all to settle, evictions in a third, and by gangs in a tenth")
 	}
 }
