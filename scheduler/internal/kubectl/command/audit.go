@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 
-	"github.com/spf13/cobra"
-	"k8s.io/cli-runtime/pkg/genericiooptions"
-
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/audit"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 	"example.com/preemption/scheduler/internal/kubectl/live"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"github.com/spf13/cobra"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
 const auditHelp = `Check PriorityClasses, PodDisruptionBudgets and pods for settings that make
@@ -97,7 +96,7 @@ func runAudit(ctx context.Context, o *source) error {
 			return errNo
 		}
 	}
-	if len(c.Cluster.Pods) == 0 && !c.Live {
+	if !hadPods && !c.Live {
 		return errors.New("the input has no pods, so the audit is incomplete: dump the pods too (-R reads subdirectories)")
 	}
 	return nil

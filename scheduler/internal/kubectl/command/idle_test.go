@@ -30,6 +30,8 @@ func TestIdleWorkloads(t *testing.T) {
 		{"in the manifest", others, scaled("Deployment", "") + pdb, "audit", 0, "adds no finding"},
 		{"scaled to zero", others + podDoc("worker-a", "Deployment", "a1", 0, 1, "") + pdb, scaled("Deployment", ""),
 			"audit", 0, "no finding"},
+		{"the only workload", emptyNodes + podDoc("worker-a", "Deployment", "a1", 0, 1, "") + pdb,
+			scaled("Deployment", ""), "audit", 0, "no finding"},
 		{"a suspended CronJob's", others, suspended + pdb, "audit", 0, "adds no finding"},
 		{"an old failure", others + withStatus(scaled("Deployment", ""), failedCreate("no")), "", "audit", 0, ""},
 		{"another label", others + relabelled + oldSet + pdb, "", "audit", 1, nothing},
