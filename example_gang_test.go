@@ -183,12 +183,13 @@ func job(queue, name, node string, priority int32, n int64) *preemption.Pod {
 	return &preemption.Pod{Namespace: queue, Name: name, Queue: queue, NodeName: node, Priority: priority, Requests: gpus(n)}
 }
 
-func printDecision(e preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) {
+func printDecision(e preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) *preemption.Result {
 	r, err := e.Preempt(context.Background(), c, p)
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(p.Name+":", r.Outcome, r.Delete)
+	return r
 }
 
 // A scheduler that admits whole jobs by quota, and leaves nodes to another, makes up one node that has
@@ -225,14 +226,24 @@ func ExampleQueue_guaranteeBesideFairShare() {
 	shares := map[string]int64{"ads": 4, "research": 4}
 	e := preemption.Evaluator{AnyClaim: true, Eligible: func(p *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 		theirs := v.Pods[0].Queue
-		withinShare := c.QueueUse(p.Queue)["gpu"]+p.Requests["gpu"] <= shares[p.Queue]
-		return theirs == p.Queue || withinShare && c.QueueUse(theirs)["gpu"] > shares[theirs]
+		if theirs == p.Queue || v.Pods[0].Termination != preemption.NotTerminating {
+			return true // a terminating pod is in nobody's use, and has to be waited for
+		}
+		use := c.QueueUse(p.Queue)["gpu"]
+		if p.NominatedNode == "" { // else its queue's use has it
+			use += p.Requests["gpu"]
+		}
+		return use <= shares[p.Queue] && c.QueueUse(theirs)["gpu"] > shares[theirs]
 	}}
-	printDecision(e, c, job("ads", "within", "", 0, 2))
 	printDecision(e, c, job("ads", "beyond", "", 0, 3))
+	if err := c.Commit(printDecision(e, c, job("ads", "within", "", 0, 2))); err != nil {
+		log.Fatal(err)
+	}
+	printDecision(e, c, c.Pod("ads", "within"))
 	// Output:
-	// within: preempt [research/sweep]
 	// beyond: unhelpful []
+	// within: preempt [research/sweep]
+	// within: waiting []
 }
 
 // An elastic group ends only if all its pods may be evicted. So sparing one lets it shrink, but never end.
