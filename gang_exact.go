@@ -258,8 +258,12 @@ func (s *gangSearch) withoutEvictions() *gangPlan {
 
 // leaveOut says why the members from one on are not placed.
 func (s *gangSearch) leaveOut(p *gangPlan, from int) {
+	reason := noRoom
+	if from < len(s.members) && s.Budgets == BudgetsRespected && s.anySpent() {
+		reason += " while disruption budgets are respected"
+	}
 	for _, i := range s.members[from:] {
-		p.refused(i, noRoom, Status{Code: Unschedulable, Reasons: []string{noRoom}})
+		p.refused(i, reason, unschedulable(reason))
 	}
 }
 

@@ -205,8 +205,10 @@ func (p *gangPlan) starts() bool {
 // free reports whether all members are placed without victims. No plan is better.
 func (p *gangPlan) free() bool { return len(p.victims) == 0 && p.placed() == len(p.nodes) }
 
-// unexplained reports whether the plan is a refusal without a reason.
-func (p *gangPlan) unexplained() bool { return !p.starts() && len(p.status.Reasons) == 0 }
+// unexplained reports whether the plan is a refusal that names no cause.
+func (p *gangPlan) unexplained() bool {
+	return !p.starts() && (len(p.status.Reasons) == 0 || p.status.Reasons[0] == noRoom)
+}
 
 // refuse says in a result that too few members could be placed, and why each
 // was not.

@@ -147,6 +147,9 @@ func (s *nodeSearch) refusal() (Status, error) {
 		}
 		status.Reasons = append(status.Reasons, t.reasons[b])
 	}
+	if i := slices.IndexFunc(s.test.nominated, s.inTheWay); i >= 0 && len(s.lacks) > 0 {
+		status.Reasons = append(status.Reasons, "A nominated pod of "+queueName(s.test.nominated[i].Queue)+" holds its place")
+	}
 	if s.Guarded != nil {
 		status.Reasons = append(status.Reasons, t.cluster.protectedBy(t.victimsOf(s.Guarded)).Reasons...)
 	}

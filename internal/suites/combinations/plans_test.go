@@ -3,6 +3,7 @@ package combinations
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -176,5 +177,26 @@ func TestLastCheckDropsAPlan(t *testing.T) {
 	g, err := e.PreemptGroup(ctx, c, gang("urgent", 9, p), nil)
 	if err != nil || !slices.Equal(names(g.Delete), list("costly")) || drops != 2 {
 		t.Errorf("%+v, %v, %d plans dropped; want costly evicted after another drop", g, err, drops)
+	}
+}
+
+func TestRefusalOfAGangNamesTheProtection(t *testing.T) {
+	web := pod("web", "", "n", 0, gpus(1))
+	web.Labels = map[string]string{"app": "web"}
+	pdb := &preemption.PodDisruptionBudget{Namespace: web.Namespace, Name: "web", Selector: selecting(web)}
+	c := cluster(t, state{Nodes: list(node("n", gpus(1))), Pods: list(web), DisruptionBudgets: list(pdb)})
+	veto := func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+		return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"not today"}}
+	}
+	g := gang("train", 9, pod("worker", "", "", 9, gpus(1)))
+	for want, e := range map[string]preemption.Evaluator{
+		"budget": {Budgets: preemption.BudgetsRespected}, "not today": {Accept: veto},
+	} {
+		for _, planner := range list[preemption.Planner](preemption.GivenPlacement{}, preemption.BestPlacement{}) {
+			r, err := e.PreemptGroup(t.Context(), c, g, planner)
+			if err != nil || !strings.Contains(r.Reason, want) {
+				t.Errorf("%T: %q, %v; want %q in the reason", planner, r.Reason, err, want)
+			}
+		}
 	}
 }

@@ -365,3 +365,17 @@ func TestThousandsOfVictims(t *testing.T) {
 		t.Errorf("%v, %v; want 3,000 victims", r.Outcome, err)
 	}
 }
+
+func TestRefusalNamesANomineesQueue(t *testing.T) {
+	nominee := pod("waiting", "speech", "", 0, gpus(4))
+	nominee.NominatedNode = "n"
+	c := cluster(t, state{
+		Nodes: list(node("n", gpus(4))), Queues: list(queue("vision", gpus(4)), queue("speech", gpus(4))),
+		Pods: list(nominee),
+	})
+	const want = "A nominated pod of queue speech holds its place"
+	x, err := new(preemption.Evaluator).Examine(t.Context(), c, pod("train", "vision", "", 9, gpus(4)))
+	if err != nil || !strings.Contains(x.Message(), want) {
+		t.Errorf("%v, %v; want %q", x.Message(), err, want)
+	}
+}
