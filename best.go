@@ -159,12 +159,14 @@ func (c *NodeCase) noWorse(test *fitTest, s Selection, victims []*Victim, order 
 		return reprieved, nil
 	}
 
-	// The reprieve has left its own victims out of the dry run: those come back, and
-	// those of the set go.
-	for _, v := range reprieved.Victims {
-		if err := test.add(v); err != nil {
-			return Selection{}, err
-		}
+	// The reprieve has left its own victims out of the dry run, or all if it has refused:
+	// those come back, and those of the set go.
+	gone := reprieved.Victims
+	if !reprieved.Status.Fits() {
+		gone = victims
+	}
+	if err := putBackOthers(test, gone, nil); err != nil {
+		return Selection{}, err
 	}
 	for _, v := range s.Victims {
 		if err := test.remove(v); err != nil {
