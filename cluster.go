@@ -275,7 +275,7 @@ func (k *compiledRequests) read(index int, rows *requestRows) {
 			}
 		}
 	}
-	x.gone, x.last = append(x.gone[:0], make([]bool, len(s.pods))...), 0
+	x.gone, x.last = append(x.gone[:0], make([]bool, len(x.pods))...), 0
 }
 
 // unitOfPod returns the unit of a bound pod, nil if it is evicted as a plain pod.

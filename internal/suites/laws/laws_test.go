@@ -23,6 +23,10 @@ var (
 	first    = flag.Int("first", 0, "the first seed")
 )
 
+// rareSeeds reach what few clusters do: a group that is changed in place, and a search for the best
+// victims that ends early where the reprieve refuses.
+var rareSeeds = []int{2264, 7768}
+
 // planners are the default one, the best one, and one with a custom placer.
 var planners = []preemption.Planner{
 	nil, preemption.BestPlacement{}, preemption.GivenPlacement{Placer: preemption.FirstNode(preemption.DefaultFilters()...)},
@@ -42,7 +46,11 @@ type trial struct {
 func forClusters(t *testing.T, law func(x *trial), cases ...string) {
 	t.Parallel()
 	seen := map[string]int{}
-	for seed := *first; seed < *first+*clusters; seed++ {
+	seeds := slices.Clone(rareSeeds)
+	for i := range *clusters {
+		seeds = append(seeds, *first+i)
+	}
+	for _, seed := range seeds {
 		w := world.New(world.Seeded(uint64(seed), 52))
 		x := &trial{T: t, Question: w.Crowded(), world: w, seed: seed, seen: seen}
 		x.cluster = fixture.NewCluster(t, x.State)
