@@ -96,7 +96,7 @@ func runAudit(ctx context.Context, o *source) error {
 			return errNo
 		}
 	}
-	if !hadPods && !c.Live {
+	if !hadPods && len(c.Cluster.Pods) == 0 && !c.Live {
 		return errors.New("the input has no pods, so the audit is incomplete: dump the pods too (-R reads subdirectories)")
 	}
 	return nil
