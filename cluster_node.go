@@ -95,6 +95,14 @@ func (c *Cluster) RemoveNode(name string) error {
 	return nil
 }
 
+// indexOf returns the place of one of the cluster's nodes, even if it was renamed in place.
+func (c *Cluster) indexOf(n *Node) int {
+	if s := c.byName[n.Name]; s != nil && s.node == n {
+		return s.index
+	}
+	return slices.Index(c.nodes, n)
+}
+
 func validateNode(n *Node) error {
 	if n == nil {
 		return errors.New("preemption: the node is nil")

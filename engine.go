@@ -445,14 +445,6 @@ func (c *Cluster) compiled() *engine { return c.engine }
 
 func (c *Cluster) victimsAt(node int) []*Victim { return c.victimsOn(c.slots[node]) }
 
-// indexOf returns the place of one of the cluster's nodes, even if it was renamed in place.
-func (c *Cluster) indexOf(n *Node) int {
-	if s := c.byName[n.Name]; s != nil && s.node == n {
-		return s.index
-	}
-	return slices.Index(c.nodes, n)
-}
-
 // coveredAt returns the units on a node that budgets cover.
 func (c *Cluster) coveredAt(node int) []*Victim {
 	table := c.engine.table
