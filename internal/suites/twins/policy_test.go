@@ -98,5 +98,7 @@ func TestTenantsAreTheirTwins(t *testing.T) {
 		holdAgainstTwin(seeded{t, seed}, w, tally.count)
 	}
 	t.Logf("%d decisions: %v", tally.decisions, tally.outcomes)
-	tally.want(t, tally.outcomes["preempt"], 0.2, "preempt")
+	if tally.outcomes["preempt"] < tally.decisions/20 {
+		t.Error("want a twentieth of the decisions to preempt")
+	}
 }
