@@ -186,8 +186,11 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		r := result(OutcomeUnhelpful, p.status.Message())
 		r.Code = p.status.Code
 		p.refuse(r)
-		if q.cutShort && !p.exact {
+		switch {
+		case q.cutShort && !p.exact:
 			r.Reason += "; " + reasonCutShort
+		case q.vetoed && !p.exact:
+			r.Reason += "; " + reasonCutAtVeto
 		}
 		if q.upstream || g.minCount() == len(g.Members) {
 			return r, nil

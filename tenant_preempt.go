@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/reclaim"
@@ -17,6 +18,8 @@ type podArbiter struct {
 	workers sync.Pool // of *tenancy
 	limit   Status
 	goal    searchGoal
+
+	vetoed atomic.Bool // Accept has refused some node's victims
 
 	mu  sync.Mutex
 	cut []int // the nodes whose search was cut short without a plan
@@ -60,6 +63,7 @@ func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selec
 		return t.evaluator.Accept(t.preemptor, test.node, t.victimsOf(list)).Fits()
 	}
 	if t.evaluator.Accept != nil && s.Err == nil && s.Found && len(s.Best) > 0 && !steered.accept(s.Best) {
+		a.vetoed.Store(true)
 		again := t.searchNode(test, node, prepared, steered)
 		exact, unanswered = false, again.Cut && !again.Found
 		if again.Found || again.Err != nil {
@@ -206,6 +210,9 @@ func (a *podArbiter) whyUnhelpful() string {
 		if bounds.of(node).Reachable() {
 			return reasonCutShort
 		}
+	}
+	if a.vetoed.Load() {
+		return reasonCutAtVeto
 	}
 	return ""
 }

@@ -18,8 +18,12 @@ const (
 	smallClusterSteps = 20_000_000
 )
 
-// reasonCutShort is part of every refusal that rests on a search which did not reach its end.
-const reasonCutShort = "the search for victims was cut short, so a plan may exist"
+// One of these is part of every refusal that rests on a search which did not reach its end. A search
+// adds no victim to a set that Accept refuses, although Accept might take the larger set.
+const (
+	reasonCutShort  = "the search for victims was cut short, so a plan may exist"
+	reasonCutAtVeto = "the search was cut short at vetoes: it adds no victim to a set that Accept refuses"
+)
 
 // small reports whether the cluster runs at most smallCluster pods.
 func (c *Cluster) small() bool {

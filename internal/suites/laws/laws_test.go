@@ -23,9 +23,9 @@ var (
 	first    = flag.Int("first", 0, "the first seed")
 )
 
-// rareSeeds reach what few clusters do: a group that is changed in place, and a search for the best
-// victims that ends early where the reprieve refuses.
-var rareSeeds = []int{2264, 7768}
+// rareSeeds reach what few clusters do: a group that is changed in place, a search for the best victims
+// that ends early where the reprieve refuses, and twice an Accept that takes victims but not a part of them.
+var rareSeeds = []int{2264, 7768, 6665, 8019}
 
 // planners are the default one, the best one, and one with a custom placer.
 var planners = []preemption.Planner{
@@ -138,13 +138,23 @@ func hasPlan(o preemption.Outcome) bool {
 	return o == preemption.OutcomePreempt || o == preemption.OutcomeFits
 }
 
-// refuses reports whether a result is unhelpful without saying that a search was cut short.
-func (x *trial) refuses(o preemption.Outcome, reason string) bool {
-	cutShort := o == preemption.OutcomeUnhelpful && strings.Contains(reason, "cut short")
+// refuses reports whether a result is unhelpful without saying that a search was cut short. Vetoes
+// count as that only if Accept refuses a part of the victims that are known to do.
+func (x *trial) refuses(o preemption.Outcome, reason string, known []*preemption.Victim) bool {
+	if o != preemption.OutcomeUnhelpful {
+		return false
+	}
+	vetoedAlone := func(v *preemption.Victim) bool {
+		return !x.Evaluator.Accept(x.Pod, v.Nodes[0], []*preemption.Victim{v}).Fits()
+	}
+	cutShort := strings.Contains(reason, "cut short")
+	if strings.Contains(reason, "cut short at vetoes") {
+		cutShort = slices.ContainsFunc(known, vetoedAlone)
+	}
 	if cutShort {
 		x.seen["cut short"]++
 	}
-	return o == preemption.OutcomeUnhelpful && !cutShort
+	return !cutShort
 }
 
 // Law 1: a fresh decision passes preemptiontest and commits. Unless it is kube-scheduler's answer or an
@@ -190,7 +200,7 @@ func TestWhatIsIdleLosesNoPlan(t *testing.T) {
 		changed := fixture.NewCluster(x.T, s)
 		if r := x.preempt(x.cluster); !x.trusts() && hasPlan(r.Outcome) && x.fitsLater(r) {
 			x.seen["pod"]++
-			if again := x.preempt(changed); x.refuses(again.Outcome, again.Reason) {
+			if again := x.preempt(changed); x.refuses(again.Outcome, again.Reason, r.Victims) {
 				x.Errorf("the pod loses %s", world.Decision(r, nil))
 			}
 		}
@@ -198,7 +208,7 @@ func TestWhatIsIdleLosesNoPlan(t *testing.T) {
 			r := x.plan(x.cluster, x.Gang, planner)
 			if legal, _ := x.checkGang(r, planner); legal && hasPlan(r.Outcome) {
 				x.seen["gang"]++
-				if again := x.plan(changed, x.Gang, planner); x.refuses(again.Outcome, again.Reason) {
+				if again := x.plan(changed, x.Gang, planner); x.refuses(again.Outcome, again.Reason, r.Victims) {
 					x.Errorf("%T loses\n%s\nfor: %s", planner, r.Explain(), again.Reason)
 				}
 			}
@@ -231,7 +241,7 @@ func TestPodFindsWhatAGangOfOneDoes(t *testing.T) {
 			return
 		}
 		x.seen["plan"]++
-		if r := x.preempt(c); x.refuses(r.Outcome, r.Reason) {
+		if r := x.preempt(c); x.refuses(r.Outcome, r.Reason, gang.Victims) {
 			x.Errorf("the pod finds nothing, but\n%s", gang.Explain())
 		}
 	}, "plan")
