@@ -30,16 +30,37 @@ const domainsToExplain = 8
 // placingOneByOne returns the attempt that gives each member its best victims, or the first.
 func placingOneByOne(best bool) func(*gangChain) (finding, error) {
 	return func(c *gangChain) (finding, error) {
-		domains := c.domains
+		all := c.domains
+		if g := c.problems[c.evict]; g != nil && !c.starts() {
+			all = slices.Concat(all, g.affinityDomains())
+		}
+		domains := all
 		if c.counted {
-			domains = domains[:min(len(domains), domainsToExplain)]
+			domains = all[:min(len(all), domainsToExplain)]
 		}
 		p, err := c.inBestDomain(domains, func(*gangPlan) (*gangPlan, error) { return c.inEachOrder(best) })
-		if err == nil && len(domains) < len(c.domains) {
+		if err == nil && len(domains) < len(all) {
 			p.exact = false
 		}
 		return found(p, err)
 	}
+}
+
+// affinityDomains returns the domains of which workers that attract each other share one. Placed one by
+// one in the whole cluster, they would all depend on the domain that is cheapest for the first.
+func (g *gangProblem) affinityDomains() (list []domain) {
+	q := g.query
+	if len(g.shape.together) == 0 || len(q.gang.Members) == 1 {
+		return nil
+	}
+	for _, indices := range g.shape.split(q.domains) {
+		d := domain{indices: indices}
+		for _, i := range indices {
+			d.nodes = append(d.nodes, q.cluster.nodes[i])
+		}
+		list = append(list, d)
+	}
+	return list
 }
 
 // inEachOrder returns the best plan of some orders of the members, in the current domain: a launcher

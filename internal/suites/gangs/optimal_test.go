@@ -39,7 +39,7 @@ func TestGangsAgainstGangs(t *testing.T) {
 	judge(t, all, 29, []way{
 		{"best", best, nil, count{21, 21, 0}, count{616, 615, 0}},
 		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 }, count{15, 15, 0}, count{448, 447, 0}},
-		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{205, 204, 1}},
+		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{205, 204, 0}},
 		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{616, 614, 0}},
 	})
 }
