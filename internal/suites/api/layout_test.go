@@ -2,10 +2,12 @@ package api_test
 
 import (
 	"go/ast"
+	"go/build"
 	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -136,8 +138,11 @@ func members(t *testing.T, of types.Type, path string, seen map[string]types.Obj
 }
 
 // imported reads what the files import from its source, once for all tests.
-var imported = sync.OnceValue(func() types.Importer {
-	return importer.ForCompiler(token.NewFileSet(), "source", nil)
+var imported = sync.OnceValues(func() (types.Importer, error) {
+	// A test that is built with -trimpath does not know where the standard library is.
+	goroot, err := exec.Command("go", "env", "GOROOT").Output()
+	build.Default.GOROOT = strings.TrimSpace(string(goroot))
+	return importer.ForCompiler(token.NewFileSet(), "source", nil), err
 })
 
 // check parses and type-checks files of one package.
@@ -153,7 +158,11 @@ func check(t *testing.T, files []string) (*token.FileSet, *types.Package, *types
 		parsed = append(parsed, file)
 	}
 	info := &types.Info{Uses: make(map[*ast.Ident]types.Object)}
-	conf := types.Config{Importer: imported()}
+	source, err := imported()
+	if err != nil {
+		t.Fatalf("go env GOROOT: %v", err)
+	}
+	conf := types.Config{Importer: source}
 	pkg, err := conf.Check("example.com/preemption", set, parsed, info)
 	if err != nil {
 		t.Fatal(err)
