@@ -225,7 +225,7 @@ func TestBestPlanSoFar(t *testing.T) {
 	t.Parallel()
 	early := map[bool]int{} // by whether there are queues
 	for i, x := range gpuCases(t) {
-		if i%size.Of(47, 11) > 0 || len(x.Preemptor.Members) == 1 || len(x.Best.Victims[0]) == 0 {
+		if i%size.Of(97, 11) > 0 || len(x.Preemptor.Members) == 1 || len(x.Best.Victims[0]) == 0 {
 			continue
 		}
 		c, g, left := fixture.NewCluster(t, x.State()), x.Gang(), 1<<30

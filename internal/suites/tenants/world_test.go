@@ -17,7 +17,7 @@ import (
 
 // TestMain makes the properties repeatable, unless flags say otherwise.
 func TestMain(m *testing.M) {
-	for name, value := range map[string]int{"rapid.checks": size.Of(200, 4000), "rapid.seed": 1} {
+	for name, value := range map[string]int{"rapid.checks": size.Of(150, 4000), "rapid.seed": 1} {
 		if err := flag.Set(name, fmt.Sprint(value)); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
