@@ -56,8 +56,8 @@ type Evaluator struct {
 	AnyClaim bool
 	// Accept may refuse the whole set of victims that a node would be cleared of,
 	// which rules the node out with the status that it returns. It is a veto: no
-	// other set is tried on the node. With tenants others are, and it is also asked about
-	// parts of sets. Nil accepts all. See [VictimsPerOwner].
+	// other set is tried on the node. With tenants and for gangs others are, and it is
+	// also asked about parts of sets. Nil accepts all. See [VictimsPerOwner].
 	Accept func(preemptor *Pod, n *Node, victims []*Victim) Status
 	// Compare replaces [CompareImportance]; see [NodeCase].
 	Compare func(a, b *Victim) int

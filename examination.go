@@ -160,7 +160,8 @@ func (x *Examination) PreemptionMessage() string {
 		return fmt.Sprintf("found a potential placement for pod on node %s, preempting %d victims",
 			x.Node.Name, len(x.Delete)+len(x.Terminating))
 	}
-	if x.Reason != "" {
+	cutShort := x.Reason == reasonCutShort || x.Reason == reasonCutAtVeto // the nodes still have the causes
+	if x.Reason != "" && !cutShort {
 		return x.Reason
 	}
 	reasons := make(map[string]int)
@@ -174,7 +175,7 @@ func (x *Examination) PreemptionMessage() string {
 			reasons[reason]++
 		}
 	}
-	return unavailable(len(x.Nodes), reasons)
+	return strings.TrimSpace(unavailable(len(x.Nodes), reasons) + " " + x.Reason)
 }
 
 // unavailable counts the reasons. They are sorted as texts, number first, as

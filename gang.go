@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"example.com/preemption/internal/reclaim"
@@ -190,7 +191,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		case q.cutShort && !p.exact:
 			r.Reason += "; " + reasonCutShort
 		case q.vetoed && !p.exact:
-			r.Reason += "; " + reasonCutAtVeto
+			r.Reason = strings.TrimPrefix(r.Reason+"; "+reasonCutAtVeto, "; ") // a veto need not give a reason
 		}
 		if q.upstream || g.minCount() == len(g.Members) {
 			return r, nil

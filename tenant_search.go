@@ -22,7 +22,7 @@ const (
 // adds no victim to a set that Accept refuses, although Accept might take the larger set.
 const (
 	reasonCutShort  = "the search for victims was cut short, so a plan may exist"
-	reasonCutAtVeto = "the search was cut short at vetoes: it adds no victim to a set that Accept refuses"
+	reasonCutAtVeto = "Accept refused the victims tried, which cut short the search for larger sets"
 )
 
 // small reports whether the cluster runs at most smallCluster pods.
@@ -152,7 +152,8 @@ func (s *nodeSearch) refusal() (Status, error) {
 		status.Reasons = append(status.Reasons, t.reasons[b])
 	}
 	if i := slices.IndexFunc(s.test.nominated, s.inTheWay); i >= 0 && len(s.lacks) > 0 {
-		status.Reasons = append(status.Reasons, "A nominated pod of "+queueName(s.test.nominated[i].Queue)+" holds its place")
+		queue := queueName(s.test.nominated[i].Queue)
+		status.Reasons = append(status.Reasons, "A nominated pod of "+queue+" holds its place")
 	}
 	if s.Guarded != nil {
 		status.Reasons = append(status.Reasons, t.cluster.protectedBy(t.victimsOf(s.Guarded)).Reasons...)

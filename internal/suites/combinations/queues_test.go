@@ -352,6 +352,26 @@ func TestSearchThatGivesUpSaysSo(t *testing.T) {
 	}
 }
 
+// A refusal that rests on vetoes says so, and keeps their reason.
+func TestRefusalAfterVetoesSaysSo(t *testing.T) {
+	c := cluster(t, state{
+		Nodes: list(node("n", gpus(2))), Queues: list(queue("all", nil)), Pods: pods(2, "p", "all", "n", 0, gpus(1)),
+	})
+	const cut = "Accept refused the victims tried, which cut short the search for larger sets"
+	e := preemption.Evaluator{Accept: func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+		return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"change freeze"}}
+	}}
+	p := pod("urgent", "all", "", 9, gpus(1))
+	x, err := e.Examine(t.Context(), c, p)
+	if err != nil || x.Reason != cut || x.PreemptionMessage() != "0/1 nodes are available: 1 change freeze. "+cut {
+		t.Errorf("%+v, %v", x, err)
+	}
+	g, err := e.PreemptGroup(t.Context(), c, gang("urgent", 9, p), nil)
+	if err != nil || g.Reason != "change freeze; "+cut {
+		t.Errorf("as a gang: %+v, %v", g, err)
+	}
+}
+
 // A plan may have more victims than a search has steps.
 func TestThousandsOfVictims(t *testing.T) {
 	whole := node("quota", gpus(5000))

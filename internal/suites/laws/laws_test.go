@@ -148,7 +148,7 @@ func (x *trial) refuses(o preemption.Outcome, reason string, known []*preemption
 		return !x.Evaluator.Accept(x.Pod, v.Nodes[0], []*preemption.Victim{v}).Fits()
 	}
 	cutShort := strings.Contains(reason, "cut short")
-	if strings.Contains(reason, "cut short at vetoes") {
+	if strings.Contains(reason, "Accept refused") {
 		cutShort = slices.ContainsFunc(known, vetoedAlone)
 	}
 	if cutShort {
