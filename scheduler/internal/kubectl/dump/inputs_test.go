@@ -174,6 +174,7 @@ func FuzzAgainstAPIMachinery(f *testing.F) {
 		`{"items":[{"metadata":{"name":"a"}}],"kind":"PodList","apiVersion":"v1"}`,
 		`{"items":[{}],"kind":"Pod","apiVersion":"v1"}`,
 		"kind: PodList\napiVersion: v1\nitems:\n  - a: |+\n      - b\n\n# c\n  - &d {e: \"f\n  - g\"}\n  - *d\n",
+		"kind: PodList\napiVersion: v1\nitems:\n  - a: |+\n ", "kind: Pod\napiVersion: v1\na: |\n  b",
 	} {
 		f.Add([]byte(seed))
 	}

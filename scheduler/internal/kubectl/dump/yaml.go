@@ -19,6 +19,9 @@ var mayHaveAnchor = regexp.MustCompile(`(^|[^\w&])&[\w-]`)
 // defines an anchor. That converter expands aliases without a bound on their size and
 // ignores whatever follows the first node, so text that may have either is checked first.
 func (s *scanner) toJSON(text []byte) (data []byte, anchors bool, err error) {
+	if !bytes.HasSuffix(text, []byte("\n")) {
+		text = append(text, '\n') // as kubectl does; a block scalar at the end keeps it
+	}
 	convert := yaml.YAMLToJSONStrict
 	if s.repeatedKeys {
 		convert = yaml.YAMLToJSON
