@@ -175,6 +175,7 @@ func FuzzAgainstAPIMachinery(f *testing.F) {
 		`{"items":[{}],"kind":"Pod","apiVersion":"v1"}`,
 		"kind: PodList\napiVersion: v1\nitems:\n  - a: |+\n      - b\n\n# c\n  - &d {e: \"f\n  - g\"}\n  - *d\n",
 		"kind: PodList\napiVersion: v1\nitems:\n  - a: |+\n ", "kind: Pod\napiVersion: v1\na: |\n  b",
+		"kind: Pod\napiVersion: v1\n0: a\n0.0: b\n",
 	} {
 		f.Add([]byte(seed))
 	}
@@ -209,8 +210,22 @@ func FuzzAgainstAPIMachinery(f *testing.F) {
 			}
 		}
 		slices.Sort(got)
-		if slices.Sort(want); !slices.Equal(got, want) {
+		if slices.Sort(want); !slices.Equal(got, want) && !convertsByChance(in) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})
+}
+
+// convertsByChance reports whether kubectl's converter has several answers. Of keys that are one in
+// JSON, such as 0 and 0.0, it keeps whichever a map yields last: the rarer in an eighth of the runs.
+func convertsByChance(in []byte) bool {
+	for document := range bytes.SplitSeq(in, []byte("\n---")) {
+		first, _ := yaml.YAMLToJSON(document)
+		for range 200 {
+			if again, _ := yaml.YAMLToJSON(document); !bytes.Equal(again, first) {
+				return true
+			}
+		}
+	}
+	return false
 }
