@@ -192,3 +192,10 @@ func victimList(victims []*Victim) string {
 	}
 	return strings.Join(names, ", ")
 }
+
+// One of these is part of every refusal that rests on a search which did not reach its end. A search
+// adds no victim to a set that Accept refuses, although Accept might take the larger set.
+const (
+	reasonCutShort  = "the search for victims was cut short, so a plan may exist"
+	reasonCutAtVeto = "Accept refused the victims tried, which cut short the search for larger sets"
+)

@@ -18,13 +18,6 @@ const (
 	smallClusterSteps = 20_000_000
 )
 
-// One of these is part of every refusal that rests on a search which did not reach its end. A search
-// adds no victim to a set that Accept refuses, although Accept might take the larger set.
-const (
-	reasonCutShort  = "the search for victims was cut short, so a plan may exist"
-	reasonCutAtVeto = "Accept refused the victims tried, which cut short the search for larger sets"
-)
-
 // small reports whether the cluster runs at most smallCluster pods.
 func (c *Cluster) small() bool {
 	pods := 0
