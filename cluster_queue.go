@@ -67,7 +67,8 @@ func (c *Cluster) SetQueue(q *Queue) error {
 		return err
 	}
 	if i := c.queueIndex(q.Parent); i >= 0 && c.queues.members[i+1] > 0 {
-		return fmt.Errorf("preemption: queue %s: its parent %s has %s, and only a leaf may: move them to another queue first",
+		return fmt.Errorf(
+			"preemption: queue %s: its parent %s has %s, and only a leaf may: move them to another queue first",
 			q.Name, q.Parent, plural(c.queues.members[i+1], "pod"))
 	}
 	c.ready()
@@ -93,7 +94,8 @@ func (c *Cluster) RemoveQueue(name string) error {
 	case c.queues.usage.Inner(i + 1):
 		return fmt.Errorf("preemption: queue %s: it is the parent of other queues: remove these first", name)
 	case c.queues.members[i+1] > 0:
-		return fmt.Errorf("preemption: queue %s: it has %s: remove or move them first", name, plural(c.queues.members[i+1], "pod"))
+		return fmt.Errorf("preemption: queue %s: it has %s: remove or move them first",
+			name, plural(c.queues.members[i+1], "pod"))
 	}
 	list := slices.Delete(slices.Clone(c.queues.list), i, i+1)
 	tree, err := newQueueTree(list)
@@ -113,7 +115,9 @@ func newQueueTree(list []*Queue) (*quota.Tree, error) {
 		if q == nil {
 			return nil, at("queue", i, true, nil)
 		}
-		queues[i] = quota.Queue{Name: q.Name, Parent: q.Parent, Guarantee: q.Guarantee, Limit: q.Limit, ByPriority: q.ByPriority}
+		queues[i] = quota.Queue{
+			Name: q.Name, Parent: q.Parent, Guarantee: q.Guarantee, Limit: q.Limit, ByPriority: q.ByPriority,
+		}
 	}
 	tree, err := quota.New(queues)
 	if err != nil {
@@ -163,7 +167,8 @@ func (c *Cluster) checkQueue(p *Pod) error {
 	}
 	if others := c.inGroup[objectKey{p.Namespace, p.Group}]; len(others) > 0 {
 		if other := c.pods.at(others[0]).pod; other.Queue != p.Queue {
-			return fmt.Errorf("preemption: pod %s: it is in %s, but pod %s of its group %s is in %s: a group has one queue",
+			return fmt.Errorf(
+				"preemption: pod %s: it is in %s, but pod %s of its group %s is in %s: a group has one queue",
 				p, queueName(p.Queue), other, p.Group, queueName(other.Queue))
 		}
 	}
@@ -277,7 +282,8 @@ func (c *Cluster) setPodGroup(key objectKey, g *PodGroup) {
 
 func validatePodGroup(g *PodGroup) error {
 	if g.MinCount < 0 {
-		return fmt.Errorf("preemption: pod group %s/%s: its minimum count is %d: want zero for all pods, or more", g.Namespace, g.Name, g.MinCount)
+		return fmt.Errorf("preemption: pod group %s/%s: its minimum count is %d: want zero for all pods, or more",
+			g.Namespace, g.Name, g.MinCount)
 	}
 	return validateGroup("pod group", g)
 }
@@ -339,7 +345,8 @@ func (c *Cluster) outranks(preemptor *Pod, priority int32, anyPriority bool, v *
 	if c.rankOf(v) < ceiling(priority, anyPriority) {
 		return true
 	}
-	return v.Pods[0].Queue != preemptor.Queue && !c.outside(v) && c.standingOf(preemptor.Queue, priority) == reclaim.InQuota
+	return v.Pods[0].Queue != preemptor.Queue && !c.outside(v) &&
+		c.standingOf(preemptor.Queue, priority) == reclaim.InQuota
 }
 
 // awaits reports whether a nominated preemptor waits for a pod that terminates on its node. It does
@@ -358,7 +365,8 @@ func (c *Cluster) ownGroups(members ...*Pod) func(*Victim) bool {
 		if m.Group == "" || slices.Contains(own, key) || !c.beyondUpstream() {
 			continue
 		}
-		if place, _ := c.release.membership(m, c.groups); len(c.inGroup[key.objectKey]) > 0 || c.units[place.unit] != nil {
+		place, _ := c.release.membership(m, c.groups)
+		if len(c.inGroup[key.objectKey]) > 0 || c.units[place.unit] != nil {
 			own = append(own, key, place.unit)
 		}
 	}
@@ -367,8 +375,10 @@ func (c *Cluster) ownGroups(members ...*Pod) func(*Victim) bool {
 	}
 	return func(v *Victim) bool {
 		return slices.ContainsFunc(v.Pods, func(p *Pod) bool {
-			group, unit := groupKey{KindPodGroup, objectKey{p.Namespace, p.Group}}, groupKey{v.Kind, objectKey{p.Namespace, v.Group}}
-			return p.Group != "" && p.Termination == NotTerminating && (slices.Contains(own, group) || slices.Contains(own, unit))
+			group := groupKey{KindPodGroup, objectKey{p.Namespace, p.Group}}
+			unit := groupKey{v.Kind, objectKey{p.Namespace, v.Group}}
+			return p.Group != "" && p.Termination == NotTerminating &&
+				(slices.Contains(own, group) || slices.Contains(own, unit))
 		})
 	}
 }

@@ -15,7 +15,9 @@ import (
 func trainingCluster() *preemption.Cluster {
 	var state preemption.ClusterState
 	for _, name := range []string{"n1", "n2"} {
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{"gpu": 4, preemption.PodCount: 110}})
+		state.Nodes = append(state.Nodes, &preemption.Node{
+			Name: name, Allocatable: preemption.Resources{"gpu": 4, preemption.PodCount: 110},
+		})
 	}
 	add := func(name, node string, priority int32, gpus int64) {
 		state.Pods = append(state.Pods, &preemption.Pod{
@@ -47,7 +49,8 @@ func trainingGang(workers int) *preemption.Gang {
 
 func ExampleEvaluator_PreemptGroup() {
 	var evaluator preemption.Evaluator
-	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), trainingGang(2), preemption.BestPlacement{})
+	planner := preemption.BestPlacement{}
+	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), trainingGang(2), planner)
 	if err != nil {
 		panic(err)
 	}
@@ -83,7 +86,8 @@ func ExampleGivenPlacement() {
 		return nodes, nil
 	}
 	var evaluator preemption.Evaluator
-	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), trainingGang(2), preemption.GivenPlacement{Placer: spread})
+	planner := preemption.GivenPlacement{Placer: spread}
+	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), trainingGang(2), planner)
 	if err != nil {
 		panic(err)
 	}
@@ -142,13 +146,19 @@ func ExampleFirstNode() {
 func ExampleQueue() {
 	gpus := func(n int64) preemption.Resources { return preemption.Resources{"gpu": n} }
 	state := preemption.ClusterState{
-		Queues:    []*preemption.Queue{{Name: "ads", Guarantee: gpus(4)}, {Name: "research", Guarantee: gpus(4)}},
-		Nodes:     []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{"gpu": 8, preemption.PodCount: 110}}},
-		PodGroups: []*preemption.PodGroup{{Namespace: "research", Name: "train", DisruptionMode: preemption.DisruptAll, MinCount: 2}},
+		Queues: []*preemption.Queue{{Name: "ads", Guarantee: gpus(4)}, {Name: "research", Guarantee: gpus(4)}},
+		Nodes: []*preemption.Node{{
+			Name: "n", Allocatable: preemption.Resources{"gpu": 8, preemption.PodCount: 110},
+		}},
+		PodGroups: []*preemption.PodGroup{{
+			Namespace: "research", Name: "train", DisruptionMode: preemption.DisruptAll, MinCount: 2,
+		}},
 	}
 	for i := range 4 {
-		state.Pods = append(state.Pods, &preemption.Pod{Namespace: "research", Name: fmt.Sprint("train-", i), Queue: "research",
-			Group: "train", NodeName: "n", Priority: int32(100 - i), Requests: gpus(2)})
+		state.Pods = append(state.Pods, &preemption.Pod{
+			Namespace: "research", Name: fmt.Sprint("train-", i), Queue: "research",
+			Group: "train", NodeName: "n", Priority: int32(100 - i), Requests: gpus(2),
+		})
 	}
 	c, err := preemption.NewCluster(state)
 	if err != nil {
@@ -169,9 +179,13 @@ func ExampleQueue() {
 func gpus(n int64) preemption.Resources { return preemption.Resources{"gpu": n} }
 
 // gpuCluster returns a cluster of one node, named "n", with so many GPUs.
-func gpuCluster(n int64, queues []*preemption.Queue, groups []*preemption.PodGroup, pods ...*preemption.Pod) *preemption.Cluster {
+func gpuCluster(
+	n int64, queues []*preemption.Queue, groups []*preemption.PodGroup, pods ...*preemption.Pod,
+) *preemption.Cluster {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{"gpu": n, preemption.PodCount: math.MaxInt32}}
-	c, err := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{node}, Queues: queues, PodGroups: groups, Pods: pods})
+	c, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes: []*preemption.Node{node}, Queues: queues, PodGroups: groups, Pods: pods,
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -180,7 +194,9 @@ func gpuCluster(n int64, queues []*preemption.Queue, groups []*preemption.PodGro
 
 // job returns a pod in its queue's namespace. It is pending if node is "".
 func job(queue, name, node string, priority int32, n int64) *preemption.Pod {
-	return &preemption.Pod{Namespace: queue, Name: name, Queue: queue, NodeName: node, Priority: priority, Requests: gpus(n)}
+	return &preemption.Pod{
+		Namespace: queue, Name: name, Queue: queue, NodeName: node, Priority: priority, Requests: gpus(n),
+	}
 }
 
 func printDecision(e preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) *preemption.Result {
@@ -222,9 +238,10 @@ func ExampleQueue_lendingLimit() {
 // share, from teams above theirs. The package fairshare computes such shares.
 func ExampleQueue_guaranteeBesideFairShare() {
 	queues := []*preemption.Queue{{Name: "ads", Guarantee: gpus(2)}, {Name: "research", Guarantee: gpus(2)}}
-	c := gpuCluster(8, queues, nil, job("ads", "rank", "n", 0, 2), job("research", "train", "n", 9, 4), job("research", "sweep", "n", 1, 2))
+	c := gpuCluster(8, queues, nil,
+		job("ads", "rank", "n", 0, 2), job("research", "train", "n", 9, 4), job("research", "sweep", "n", 1, 2))
 	shares := map[string]int64{"ads": 4, "research": 4}
-	e := preemption.Evaluator{AnyClaim: true, Eligible: func(p *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+	eligible := func(p *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 		theirs := v.Pods[0].Queue
 		if theirs == p.Queue || v.Pods[0].Termination != preemption.NotTerminating {
 			return true // a terminating pod is in nobody's use, and has to be waited for
@@ -234,7 +251,8 @@ func ExampleQueue_guaranteeBesideFairShare() {
 			use += p.Requests["gpu"]
 		}
 		return use <= shares[p.Queue] && c.QueueUse(theirs)["gpu"] > shares[theirs]
-	}}
+	}
+	e := preemption.Evaluator{AnyClaim: true, Eligible: eligible}
 	printDecision(e, c, job("ads", "beyond", "", 0, 3))
 	if err := c.Commit(printDecision(e, c, job("ads", "within", "", 0, 2))); err != nil {
 		log.Fatal(err)
@@ -253,7 +271,8 @@ func ExamplePodGroup_shrinkButNeverEnd() {
 		pods = append(pods, job("", fmt.Sprint("train-", i), "n", int32(4-i), 1))
 		pods[i].Group = "train"
 	}
-	c := gpuCluster(4, nil, []*preemption.PodGroup{{Name: "train", DisruptionMode: preemption.DisruptAll, MinCount: 2}}, pods...)
+	groups := []*preemption.PodGroup{{Name: "train", DisruptionMode: preemption.DisruptAll, MinCount: 2}}
+	c := gpuCluster(4, nil, groups, pods...)
 	e := preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 		return v.Pods[0].Name != "train-0"
 	}}

@@ -27,7 +27,8 @@ import (
 func TestBestPlacementIsBest(t *testing.T) {
 	t.Parallel()
 	count := make(map[string]int)
-	fixture.ForGangs(t, size.Of(400, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	rounds := size.Of(400, 3000)
+	fixture.ForGangs(t, rounds, func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		e := fixture.GangEvaluator(w)
 		r, err := e.PreemptGroup(fixture.Strict(t), c, g, preemption.BestPlacement{})
 		if err != nil {
@@ -39,7 +40,10 @@ func TestBestPlacementIsBest(t *testing.T) {
 		}
 	})
 	t.Log(count)
-	for _, kind := range []string{"preempt true", "preempt false", "fits true", "unhelpful true", "unhelpful false", "ineligible false", "waiting false"} {
+	for _, kind := range []string{
+		"preempt true", "preempt false", "fits true", "unhelpful true", "unhelpful false", "ineligible false",
+		"waiting false",
+	} {
 		if count[kind] < size.Of(3, 25) {
 			t.Errorf("%d times %s, want more", count[kind], kind)
 		}
@@ -107,7 +111,9 @@ func minCount(g *preemption.Gang) int {
 
 // violatingOf charges the budgets for all potential victims, as the rules do, and returns how many
 // pods of each violate one, by its first pod. For BestPlacement only running pods count.
-func violatingOf(c *preemption.Cluster, potential []*preemption.Victim, planner preemption.Planner) map[*preemption.Pod]int {
+func violatingOf(
+	c *preemption.Cluster, potential []*preemption.Victim, planner preemption.Planner,
+) map[*preemption.Pod]int {
 	var charged []*preemption.Victim
 	first := make(map[*preemption.Victim]*preemption.Pod)
 	for _, v := range potential {
@@ -181,12 +187,14 @@ func TestGivenPlacementOneByOne(t *testing.T) {
 		}
 
 		// By sums they fit with all victims gone, and with none of them back.
-		if slices.ContainsFunc(g.Members, func(m *preemption.Pod) bool { return m.Priority != g.Members[0].Priority }) || len(slow.Victims) == 0 {
+		differs := func(m *preemption.Pod) bool { return m.Priority != g.Members[0].Priority }
+		if slices.ContainsFunc(g.Members, differs) || len(slow.Victims) == 0 {
 			continue
 		}
 		for i := range slow.Victims {
 			less := slices.Delete(slices.Clone(slow.Victims), i, i+1)
-			if !preemption.RoomsFit(&preemption.Evaluator{}, c, g, slow.Nodes, slow.Victims) || preemption.RoomsFit(&preemption.Evaluator{}, c, g, slow.Nodes, less) {
+			if !preemption.RoomsFit(&preemption.Evaluator{}, c, g, slow.Nodes, slow.Victims) ||
+				preemption.RoomsFit(&preemption.Evaluator{}, c, g, slow.Nodes, less) {
 				t.Fatalf("seed %d: %s\n by sums it takes other victims than %v", seed, world.Describe(c), slow.Victims)
 			}
 		}
@@ -228,7 +236,8 @@ func TestPlannersAreAll(t *testing.T) {
 // TestGangLaws holds results against what they promise.
 func TestGangLaws(t *testing.T) {
 	t.Parallel()
-	fixture.ForGangs(t, size.Of(1000, 3000), func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
+	rounds := size.Of(1000, 3000)
+	fixture.ForGangs(t, rounds, func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		gangLaws(t, c, g, fixture.GangEvaluator(w))
 	})
 }
@@ -355,7 +364,8 @@ func TestGangCancelled(t *testing.T) {
 	for name, gang := range map[string]*preemption.Gang{"exact": g, "heuristic": differ, "minimum": few} {
 		t.Run(name, func(t *testing.T) {
 			c := preemption.BenchCluster(20, 15, 0)
-			whole, err := new(preemption.Evaluator).PreemptGroup(context.Background(), c, gang, preemption.BestPlacement{})
+			whole, err := new(preemption.Evaluator).PreemptGroup(context.Background(), c, gang,
+				preemption.BestPlacement{})
 			if err != nil || whole.Outcome != preemption.OutcomePreempt {
 				t.Fatalf("%v, %v, want victims", whole, err)
 			}
@@ -410,10 +420,14 @@ func TestRoomsAreRuns(t *testing.T) {
 			m.Priority = g.Priority
 			nodes[i] = world.Pick(w, append(slices.Clone(c.Nodes()), nil)...)
 		}
-		e := &preemption.Evaluator{Filters: world.Pick(w, nil, []preemption.Filter{preemption.NodePorts()}, []preemption.Filter{preemption.NodeResources()})}
+		e := &preemption.Evaluator{
+			Filters: world.Pick(w, nil, []preemption.Filter{preemption.NodePorts()},
+				[]preemption.Filter{preemption.NodeResources()}),
+		}
 		err := preemption.Trials(e, c, g, nodes, func(gone int, rooms, runs bool) bool {
 			if fits[runs]++; rooms != runs {
-				t.Fatalf("%s\non nodes %v with %d victims gone: fits %t, want %t", world.Describe(c), nodes, gone, rooms, runs)
+				t.Fatalf("%s\non nodes %v with %d victims gone: fits %t, want %t",
+					world.Describe(c), nodes, gone, rooms, runs)
 			}
 			return true
 		})
@@ -436,7 +450,8 @@ func TestGangErrors(t *testing.T) {
 		"minimum":  {Name: "g", Members: []*preemption.Pod{m}, MinCount: 2},
 		"negative": {Name: "g", Members: []*preemption.Pod{m}, MinCount: -1},
 		"overflow": {Name: "g", Members: []*preemption.Pod{
-			{Name: "a", Requests: preemption.Resources{preemption.CPU: 1 << 62}}, {Name: "b", Requests: preemption.Resources{preemption.CPU: 1 << 62}},
+			{Name: "a", Requests: preemption.Resources{preemption.CPU: 1 << 62}},
+			{Name: "b", Requests: preemption.Resources{preemption.CPU: 1 << 62}},
 		}},
 	} {
 		for _, planner := range planners {
@@ -445,11 +460,14 @@ func TestGangErrors(t *testing.T) {
 			}
 		}
 	}
-	old, err := preemption.NewCluster(preemption.ClusterState{Release: preemption.Release136, Nodes: []*preemption.Node{{Name: "n"}}})
+	old, err := preemption.NewCluster(preemption.ClusterState{
+		Release: preemption.Release136, Nodes: []*preemption.Node{{Name: "n"}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r, err := new(preemption.Evaluator).PreemptGroup(context.Background(), old, preemption.BenchGang(1), nil); !errors.Is(err, preemption.ErrGangRelease) {
+	r, err := new(preemption.Evaluator).PreemptGroup(context.Background(), old, preemption.BenchGang(1), nil)
+	if !errors.Is(err, preemption.ErrGangRelease) {
 		t.Errorf("%v, %v, want %v", r, err, preemption.ErrGangRelease)
 	}
 	foreign := func(context.Context, preemption.View, *preemption.Gang) ([]*preemption.Node, error) {
@@ -457,7 +475,9 @@ func TestGangErrors(t *testing.T) {
 	}
 	missing := func(context.Context, preemption.View, *preemption.Gang) ([]*preemption.Node, error) { return nil, nil }
 	for _, placer := range []preemption.Placer{foreign, missing} {
-		if r, err := new(preemption.Evaluator).PreemptGroup(context.Background(), c, preemption.BenchGang(1), preemption.GivenPlacement{Placer: placer}); err == nil {
+		planner := preemption.GivenPlacement{Placer: placer}
+		r, err := new(preemption.Evaluator).PreemptGroup(context.Background(), c, preemption.BenchGang(1), planner)
+		if err == nil {
 			t.Errorf("%v, want an error", r)
 		}
 	}
@@ -469,7 +489,9 @@ func TestGangTrace(t *testing.T) {
 	c := preemption.BenchCluster(30, 20, 100)
 	removed, reprieved, evicted := 0, 0, 0
 	e := &preemption.Evaluator{Trace: &preemption.Trace{
-		Removed: func(_ *preemption.Node, victims []*preemption.Victim, status preemption.Status, _ []preemption.Shortfall) {
+		Removed: func(
+			_ *preemption.Node, victims []*preemption.Victim, status preemption.Status, _ []preemption.Shortfall,
+		) {
 			removed += len(victims)
 			if !status.Fits() {
 				t.Errorf("status %v, want a fit", status)
@@ -487,7 +509,8 @@ func TestGangTrace(t *testing.T) {
 		t.Fatal(err)
 	}
 	if removed == 0 || reprieved != removed || evicted != len(r.Victims) {
-		t.Errorf("%d removed, %d tried, %d evicted, want as many tried as removed and %d evicted", removed, reprieved, evicted, len(r.Victims))
+		t.Errorf("%d removed, %d tried, %d evicted, want as many tried as removed and %d evicted",
+			removed, reprieved, evicted, len(r.Victims))
 	}
 }
 
@@ -500,21 +523,37 @@ func TestGangTraceOfViolators(t *testing.T) {
 		want := map[string]int{}
 		for i := range 3 {
 			name := fmt.Sprint("n", i)
-			state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.CPU: 2, preemption.PodCount: 9}})
-			p := &preemption.Pod{Namespace: "d", Name: name, UID: name, NodeName: name, Requests: preemption.Resources{preemption.CPU: 2}}
+			state.Nodes = append(state.Nodes, &preemption.Node{
+				Name: name, Allocatable: preemption.Resources{preemption.CPU: 2, preemption.PodCount: 9},
+			})
+			p := &preemption.Pod{
+				Namespace: "d", Name: name, UID: name, NodeName: name,
+				Requests: preemption.Resources{preemption.CPU: 2},
+			}
 			if i < violators {
 				p.Labels = map[string]string{"app": "web"}
 				want[name] = 1
 			}
 			state.Pods = append(state.Pods, p)
-			m := &preemption.Pod{Namespace: "d", Name: fmt.Sprint("m", i), UID: fmt.Sprint("m", i), Priority: 10, Requests: preemption.Resources{preemption.CPU: 2}}
+			m := &preemption.Pod{
+				Namespace: "d", Name: fmt.Sprint("m", i), UID: fmt.Sprint("m", i), Priority: 10,
+				Requests: preemption.Resources{preemption.CPU: 2},
+			}
 			g.Members = append(g.Members, m)
 		}
 		// Of a node that no member goes to it is told nothing.
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: "small", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 9}})
-		state.Pods = append(state.Pods, &preemption.Pod{Namespace: "d", Name: "small", UID: "small", NodeName: "small", Labels: map[string]string{"app": "web"}})
+		state.Nodes = append(state.Nodes, &preemption.Node{
+			Name: "small", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 9},
+		})
+		state.Pods = append(state.Pods, &preemption.Pod{
+			Namespace: "d", Name: "small", UID: "small", NodeName: "small", Labels: map[string]string{"app": "web"},
+		})
 		got := map[string]int{}
-		e := &preemption.Evaluator{Trace: &preemption.Trace{Classified: func(n *preemption.Node, violating []preemption.Violation) { got[n.Name] += len(violating) }}}
+		e := &preemption.Evaluator{
+			Trace: &preemption.Trace{Classified: func(n *preemption.Node, violating []preemption.Violation) {
+				got[n.Name] += len(violating)
+			}},
+		}
 		r, err := e.PreemptGroup(t.Context(), fixture.NewCluster(t, state), g, preemption.GivenPlacement{})
 		if err != nil || r.Violations != violators || len(r.Victims) != 3 {
 			t.Fatalf("%d violators: %v, %v", violators, r, err)
@@ -541,12 +580,16 @@ func TestGivenPlacementIsExactWhereNothingGoes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			one := preemption.Resources{preemption.CPU: 1}
 			c := fixture.NewCluster(t, preemption.ClusterState{
-				Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.CPU: test.cpu, preemption.PodCount: 9}}},
-				Pods:  []*preemption.Pod{{Namespace: "d", Name: "low", UID: "low", NodeName: "n", Requests: one}},
+				Nodes: []*preemption.Node{{
+					Name: "n", Allocatable: preemption.Resources{preemption.CPU: test.cpu, preemption.PodCount: 9},
+				}},
+				Pods: []*preemption.Pod{{Namespace: "d", Name: "low", UID: "low", NodeName: "n", Requests: one}},
 			})
 			g := &preemption.Gang{Namespace: "d", Name: "gang", Priority: 10, MinCount: test.min}
 			for _, m := range []string{"m0", "m1"} {
-				g.Members = append(g.Members, &preemption.Pod{Namespace: "d", Name: m, UID: m, Priority: 10, Requests: one})
+				g.Members = append(g.Members, &preemption.Pod{
+					Namespace: "d", Name: m, UID: m, Priority: 10, Requests: one,
+				})
 			}
 			r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
 			if err != nil || r.Outcome != test.want || r.Exact != test.exact {
@@ -559,9 +602,13 @@ func TestGivenPlacementIsExactWhereNothingGoes(t *testing.T) {
 // A filter that is nil is an error, whoever decides.
 func TestNilFilters(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}
-	c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{{Name: "low", NodeName: "n"}}})
+	c := fixture.NewCluster(t, preemption.ClusterState{
+		Nodes: []*preemption.Node{node}, Pods: []*preemption.Pod{{Name: "low", NodeName: "n"}},
+	})
 	p := &preemption.Pod{Name: "high", Priority: 1}
-	for _, filters := range [][]preemption.Filter{{nil}, {preemption.NodeResources(), nil}, {preemption.All(preemption.NodeResources(), nil)}} {
+	for _, filters := range [][]preemption.Filter{
+		{nil}, {preemption.NodeResources(), nil}, {preemption.All(preemption.NodeResources(), nil)},
+	} {
 		e := &preemption.Evaluator{Filters: filters}
 		if r, err := e.Preempt(t.Context(), c, p); err == nil || !strings.Contains(err.Error(), "is nil") {
 			t.Errorf("Preempt: %v, %v", r, err)
@@ -571,7 +618,8 @@ func TestNilFilters(t *testing.T) {
 		}
 		for _, planner := range planners {
 			g := &preemption.Gang{Name: "gang", Priority: 1, Members: []*preemption.Pod{p}}
-			if r, err := e.PreemptGroup(t.Context(), c, g, planner); err == nil || !strings.Contains(err.Error(), "is nil") {
+			r, err := e.PreemptGroup(t.Context(), c, g, planner)
+			if err == nil || !strings.Contains(err.Error(), "is nil") {
 				t.Errorf("%T: %v, %v", planner, r, err)
 			}
 		}
@@ -584,11 +632,17 @@ func TestGangAfterResourcesHaveGone(t *testing.T) {
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 10}}
 	app := map[string]string{"app": "x"}
 	c := fixture.NewCluster(t, preemption.ClusterState{
-		Nodes:             []*preemption.Node{node},
-		Pods:              []*preemption.Pod{{Namespace: "a", Name: "p", NodeName: "n", Labels: app, Requests: preemption.Resources{preemption.CPU: 1}}},
-		DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "a", Name: "b", Selector: &preemption.Selector{MatchLabels: app}}},
+		Nodes: []*preemption.Node{node},
+		Pods: []*preemption.Pod{{
+			Namespace: "a", Name: "p", NodeName: "n", Labels: app, Requests: preemption.Resources{preemption.CPU: 1},
+		}},
+		DisruptionBudgets: []*preemption.PodDisruptionBudget{{
+			Namespace: "a", Name: "b", Selector: &preemption.Selector{MatchLabels: app},
+		}},
 	})
-	member := &preemption.Pod{Namespace: "a", Name: "m", Priority: 10, Requests: preemption.Resources{preemption.CPU: 1, "fpga": 1}}
+	member := &preemption.Pod{
+		Namespace: "a", Name: "m", Priority: 10, Requests: preemption.Resources{preemption.CPU: 1, "fpga": 1},
+	}
 	g := &preemption.Gang{Namespace: "a", Name: "g", Priority: 10, Members: []*preemption.Pod{member}}
 	decide := func() string {
 		r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, g, preemption.BestPlacement{})
@@ -598,7 +652,8 @@ func TestGangAfterResourcesHaveGone(t *testing.T) {
 		return fmt.Sprintf("%v %s exact %v", r.Outcome, r.Reason, r.Exact)
 	}
 	before := decide()
-	if err := c.AddPod(&preemption.Pod{Namespace: "a", Name: "q", NodeName: "n", Requests: preemption.Resources{"fpga": 1}}); err != nil {
+	q := &preemption.Pod{Namespace: "a", Name: "q", NodeName: "n", Requests: preemption.Resources{"fpga": 1}}
+	if err := c.AddPod(q); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.RemovePod("a", "q"); err != nil {
@@ -631,7 +686,9 @@ func TestGangBesideThoseThatStay(t *testing.T) {
 			// What goes has the port too, and is covered by a budget that bears it.
 			Pods: []*preemption.Pod{stays, {Namespace: "d", Name: "goes", UID: "u2", NodeName: "b", Labels: app,
 				Requests: preemption.Resources{preemption.CPU: 4}, HostPorts: stays.HostPorts}},
-			DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "d", Name: "b", Allowed: 1, Selector: &preemption.Selector{MatchLabels: app}}},
+			DisruptionBudgets: []*preemption.PodDisruptionBudget{{
+				Namespace: "d", Name: "b", Allowed: 1, Selector: &preemption.Selector{MatchLabels: app},
+			}},
 		})
 		g := &preemption.Gang{Namespace: "d", Name: "gang", Priority: 10, Members: []*preemption.Pod{{
 			Namespace: "d", Name: "member", UID: "u3", Priority: 10,
@@ -653,22 +710,33 @@ func TestGangSparesBudgetsOverPorts(t *testing.T) {
 	web, app := []preemption.HostPort{{Port: 80}}, map[string]string{"app": "web"}
 	seat := preemption.Resources{preemption.PodCount: 9}
 	state := preemption.ClusterState{
-		Nodes:             []*preemption.Node{{Name: "a", Allocatable: seat}, {Name: "b", Allocatable: seat}},
-		Pods:              []*preemption.Pod{{Namespace: "d", Name: "spent", UID: "u1", NodeName: "a", Labels: app, HostPorts: web}},
-		DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "d", Name: "b", Allowed: 0, Selector: &preemption.Selector{MatchLabels: app}}},
+		Nodes: []*preemption.Node{{Name: "a", Allocatable: seat}, {Name: "b", Allocatable: seat}},
+		Pods: []*preemption.Pod{{
+			Namespace: "d", Name: "spent", UID: "u1", NodeName: "a", Labels: app, HostPorts: web,
+		}},
+		DisruptionBudgets: []*preemption.PodDisruptionBudget{{
+			Namespace: "d", Name: "b", Allowed: 0, Selector: &preemption.Selector{MatchLabels: app},
+		}},
 	}
-	g := &preemption.Gang{Namespace: "d", Name: "gang", Priority: 10, Members: []*preemption.Pod{{Namespace: "d", Name: "member", UID: "u3", Priority: 10, HostPorts: web}}}
+	g := &preemption.Gang{
+		Namespace: "d", Name: "gang", Priority: 10,
+		Members: []*preemption.Pod{{Namespace: "d", Name: "member", UID: "u3", Priority: 10, HostPorts: web}},
+	}
 	for _, x := range []struct {
 		priority   int32 // of the one on b
 		node       string
 		violations int
 	}{{5, "b", 0}, {20, "a", 1}} {
 		c := fixture.NewCluster(t, state)
-		if err := c.AddPod(&preemption.Pod{Namespace: "d", Name: "other", UID: "u2", NodeName: "b", HostPorts: web, Priority: x.priority}); err != nil {
+		other := &preemption.Pod{
+			Namespace: "d", Name: "other", UID: "u2", NodeName: "b", HostPorts: web, Priority: x.priority,
+		}
+		if err := c.AddPod(other); err != nil {
 			t.Fatal(err)
 		}
 		r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, g, preemption.BestPlacement{})
-		if err != nil || r.Outcome != preemption.OutcomePreempt || r.Violations != x.violations || r.Assignments[0].Node.Name != x.node || len(r.Victims) != 1 || r.Exact != (x.violations == 0) {
+		if err != nil || r.Outcome != preemption.OutcomePreempt || r.Violations != x.violations ||
+			r.Assignments[0].Node.Name != x.node || len(r.Victims) != 1 || r.Exact != (x.violations == 0) {
 			t.Errorf("%v, %v; want the member on %s and %d violations", r, err, x.node, x.violations)
 		}
 	}
@@ -681,11 +749,19 @@ func TestGangAsksFirst(t *testing.T) {
 	gang := &preemption.Gang{Namespace: "d", Name: "gang", Priority: 10}
 	for i := range 2 {
 		name := fmt.Sprint("member-", i)
-		gang.Members = append(gang.Members, &preemption.Pod{Namespace: "d", Name: name, UID: name, Priority: 10, Requests: preemption.Resources{preemption.CPU: 5}})
+		gang.Members = append(gang.Members, &preemption.Pod{
+			Namespace: "d", Name: name, UID: name, Priority: 10, Requests: preemption.Resources{preemption.CPU: 5},
+		})
 	}
-	state := preemption.ClusterState{PodGroups: []*preemption.PodGroup{{Namespace: "d", Name: "g", Priority: 1, DisruptionMode: preemption.DisruptAll}}}
+	state := preemption.ClusterState{
+		PodGroups: []*preemption.PodGroup{{
+			Namespace: "d", Name: "g", Priority: 1, DisruptionMode: preemption.DisruptAll,
+		}},
+	}
 	for i := range 3 {
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("node-", i), Allocatable: preemption.Resources{preemption.CPU: 10, preemption.PodCount: 2}})
+		state.Nodes = append(state.Nodes, &preemption.Node{
+			Name: fmt.Sprint("node-", i), Allocatable: preemption.Resources{preemption.CPU: 10, preemption.PodCount: 2},
+		})
 	}
 	c, err := preemption.NewCluster(state)
 	if err != nil {
@@ -707,7 +783,10 @@ func TestGangAsksFirst(t *testing.T) {
 			err = c.RemovePod(p.Namespace, p.Name)
 			delete(bound, name)
 		} else {
-			p = &preemption.Pod{Namespace: "d", Name: name, UID: name, NodeName: fmt.Sprint("node-", i%3), Priority: int32(r.IntN(20)), Requests: preemption.Resources{preemption.CPU: int64(3 + r.IntN(3))}}
+			p = &preemption.Pod{
+				Namespace: "d", Name: name, UID: name, NodeName: fmt.Sprint("node-", i%3), Priority: int32(r.IntN(20)),
+				Requests: preemption.Resources{preemption.CPU: int64(3 + r.IntN(3))},
+			}
 			if r.IntN(3) > 0 {
 				p.Group, p.Priority = "g", 1
 			}
@@ -748,10 +827,14 @@ func TestErrorsOfAGangsFilters(t *testing.T) {
 	one := preemption.Resources{preemption.CPU: 1}
 	state := preemption.ClusterState{Release: preemption.Release138}
 	for _, n := range []string{"a", "b"} {
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: n, Allocatable: preemption.Resources{preemption.CPU: 3, preemption.PodCount: 9}})
+		state.Nodes = append(state.Nodes, &preemption.Node{
+			Name: n, Allocatable: preemption.Resources{preemption.CPU: 3, preemption.PodCount: 9},
+		})
 		for i := range 3 {
 			name := fmt.Sprint(n, i)
-			state.Pods = append(state.Pods, &preemption.Pod{Namespace: "d", Name: name, UID: name, NodeName: n, Priority: int32(i), Requests: one})
+			state.Pods = append(state.Pods, &preemption.Pod{
+				Namespace: "d", Name: name, UID: name, NodeName: n, Priority: int32(i), Requests: one,
+			})
 		}
 	}
 	held := &preemption.Pod{Namespace: "d", Name: "held", UID: "held", NominatedNode: "a", Priority: 50, Requests: one}
@@ -793,7 +876,9 @@ func TestGangWaitsForEachVictimOnce(t *testing.T) {
 	}})
 	gang := &preemption.Gang{Priority: 9}
 	for i := range 2 {
-		gang.Members = append(gang.Members, &preemption.Pod{Name: fmt.Sprint("member ", i), Priority: 9, NominatedNode: "n", Requests: two})
+		gang.Members = append(gang.Members, &preemption.Pod{
+			Name: fmt.Sprint("member ", i), Priority: 9, NominatedNode: "n", Requests: two,
+		})
 	}
 	r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, gang, nil)
 	if err != nil || r.Outcome != preemption.OutcomeWaiting || len(r.Waiting) != 1 {

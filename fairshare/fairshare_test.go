@@ -43,7 +43,8 @@ func divide(t rapid.TB, capacity preemption.Resources, queues []fairshare.Queue)
 }
 
 // numbers are mostly small, and sometimes overflow any sum or product.
-var numbers = rapid.OneOf(rapid.Int64Range(0, 4), rapid.Int64Range(0, 20), rapid.Int64Range(0, 60), rapid.Int64Range(math.MaxInt64-2, math.MaxInt64))
+var numbers = rapid.OneOf(rapid.Int64Range(0, 4), rapid.Int64Range(0, 20), rapid.Int64Range(0, 60),
+	rapid.Int64Range(math.MaxInt64-2, math.MaxInt64))
 
 // drawTree returns queues in the order of their names.
 func drawTree(t *rapid.T, resources ...string) []fairshare.Queue {
@@ -87,7 +88,8 @@ func (d definition) guarantee(q fairshare.Queue) int64 {
 func (d definition) wants(q fairshare.Queue) bool {
 	limit, limited := q.Limit[d.resource]
 	childWants := func(child fairshare.Queue) bool { return child.Parent == q.Name && d.wants(child) }
-	return (!limited || d.got[q.Name] < limit) && (d.got[q.Name] < q.Demand[d.resource] || slices.ContainsFunc(d.queues, childWants))
+	return (!limited || d.got[q.Name] < limit) &&
+		(d.got[q.Name] < q.Demand[d.resource] || slices.ContainsFunc(d.queues, childWants))
 }
 
 // next returns the child that is entitled to a parent's next unit, nil if none is.
@@ -134,7 +136,9 @@ func (d definition) passOn(parent string) (best *fairshare.Queue) {
 func TestSharesAreThoseOfTheDefinition(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		queues := drawTree(t, "cpu", "gpu")
-		capacity := preemption.Resources{"cpu": rapid.Int64Range(0, 12).Draw(t, "cpu"), "gpu": rapid.Int64Range(0, 90).Draw(t, "gpu")}
+		capacity := preemption.Resources{
+			"cpu": rapid.Int64Range(0, 12).Draw(t, "cpu"), "gpu": rapid.Int64Range(0, 90).Draw(t, "gpu"),
+		}
 		before := fmt.Sprint(capacity, queues)
 		shares := divide(t, capacity, rapid.Permutation(queues).Draw(t, "order"))
 		if after := fmt.Sprint(capacity, queues); after != before || len(shares) != len(queues) {
@@ -149,7 +153,8 @@ func TestSharesAreThoseOfTheDefinition(t *testing.T) {
 			}
 			for _, q := range shares {
 				if q.Guarantee[resource] != d.got[q.Name] {
-					t.Fatalf("%s gets %d of %s, want %d, in %s", q.Name, q.Guarantee[resource], resource, d.got[q.Name], before)
+					t.Fatalf("%s gets %d of %s, want %d, in %s",
+						q.Name, q.Guarantee[resource], resource, d.got[q.Name], before)
 				}
 			}
 		}
@@ -193,7 +198,9 @@ func TestOnlyWhatIsBothThereAndDemandedIsDivided(t *testing.T) {
 	q.Guarantee, q.Limit, q.ByPriority = preemption.Resources{"cpu": 7}, gpus(5), true
 	q.Demand = preemption.Resources{"gpu": 3, "cpu": 1}
 	got := divide(t, preemption.Resources{"gpu": 8, preemption.PodCount: 110}, []fairshare.Queue{q})[0]
-	want := &preemption.Queue{Name: "a", Guarantee: preemption.Resources{"cpu": 7, "gpu": 3}, Limit: gpus(5), ByPriority: true}
+	want := &preemption.Queue{
+		Name: "a", Guarantee: preemption.Resources{"cpu": 7, "gpu": 3}, Limit: gpus(5), ByPriority: true,
+	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -202,17 +209,25 @@ func TestOnlyWhatIsBothThereAndDemandedIsDivided(t *testing.T) {
 func TestErrors(t *testing.T) {
 	a := preemption.Queue{Name: "a"}
 	for want, queues := range map[string][]fairshare.Queue{
-		`the queue at index 1 has no name`:                        {{Queue: a}, {}},
-		`queue "a" is listed twice`:                               {{Queue: a}, {Queue: a}},
-		`queue "a": its parent "b" is not listed`:                 {queue("a", "b", 1)},
-		`queue "a" is its own ancestor`:                           {queue("a", "a", 1)},
-		`queue "b" is its own ancestor`:                           {queue("a", "b", 1), queue("b", "c", 1), queue("c", "b", 1)},
-		`queue "a": the weight is -1: want 0 or more`:             {queue("a", "", -1)},
-		`queue "a": the demand of "gpu" is -1: want 0 or more`:    {{Queue: a, Demand: gpus(-1)}},
-		`queue "a": the limit of "gpu" is -1: want 0 or more`:     {{Queue: preemption.Queue{Name: "a", Limit: gpus(-1)}}},
-		`queue "a": the guarantee of "gpu" is -1: want 0 or more`: {{Queue: preemption.Queue{Name: "a", Guarantee: gpus(-1)}}},
+		`the queue at index 1 has no name`:        {{Queue: a}, {}},
+		`queue "a" is listed twice`:               {{Queue: a}, {Queue: a}},
+		`queue "a": its parent "b" is not listed`: {queue("a", "b", 1)},
+		`queue "a" is its own ancestor`:           {queue("a", "a", 1)},
+		`queue "b" is its own ancestor`: {
+			queue("a", "b", 1), queue("b", "c", 1), queue("c", "b", 1),
+		},
+		`queue "a": the weight is -1: want 0 or more`:          {queue("a", "", -1)},
+		`queue "a": the demand of "gpu" is -1: want 0 or more`: {{Queue: a, Demand: gpus(-1)}},
+		`queue "a": the limit of "gpu" is -1: want 0 or more`: {{
+			Queue: preemption.Queue{Name: "a", Limit: gpus(-1)},
+		}},
+		`queue "a": the guarantee of "gpu" is -1: want 0 or more`: {{
+			Queue: preemption.Queue{Name: "a", Guarantee: gpus(-1)},
+		}},
 
-		`queue "a": it has both children and a demand: state the demand in the leaves`: {{Queue: a, Demand: gpus(1)}, queue("b", "a", 1)},
+		`queue "a": it has both children and a demand: state the demand in the leaves`: {
+			{Queue: a, Demand: gpus(1)}, queue("b", "a", 1),
+		},
 	} {
 		if shares, err := fairshare.Divide(gpus(1), queues); shares != nil || fmt.Sprint(err) != want {
 			t.Errorf("got %v, %v; want %s", shares, err, want)

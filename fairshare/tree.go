@@ -78,7 +78,8 @@ func (n *node) check() error {
 	if len(n.children) > 0 && len(n.Demand) > 0 {
 		return errors.New("it has both children and a demand: state the demand in the leaves")
 	}
-	return cmp.Or(checkAmounts("guarantee", n.Guarantee), checkAmounts("limit", n.Limit), checkAmounts("demand", n.Demand))
+	return cmp.Or(checkAmounts("guarantee", n.Guarantee), checkAmounts("limit", n.Limit),
+		checkAmounts("demand", n.Demand))
 }
 
 func checkAmounts(what string, amounts preemption.Resources) error {

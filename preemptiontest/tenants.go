@@ -35,7 +35,9 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 	}
 	k.cleared = r.ClearNominations
 	mayPreempt := r.Gang.Policy == preemption.GangPreempts || r.Gang.Policy == preemption.GangPolicyUnset &&
-		!slices.ContainsFunc(r.Gang.Members, func(p *preemption.Pod) bool { return p.PreemptionPolicy == preemption.PreemptNever })
+		!slices.ContainsFunc(r.Gang.Members, func(p *preemption.Pod) bool {
+			return p.PreemptionPolicy == preemption.PreemptNever
+		})
 	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && mayPreempt, s.Most)
 }
 
@@ -43,16 +45,20 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 // between nodes leave it open which plan is the best.
 func checkTenantResult(c *preemption.Cluster, p *preemption.Pod, r *preemption.Result, s Settings) error {
 	e := &s.Evaluator
-	if r.Outcome == preemption.OutcomeIneligible || r.Outcome == preemption.OutcomeWaiting || e.Statuses != nil || len(e.Extenders) > 0 {
+	if r.Outcome == preemption.OutcomeIneligible || r.Outcome == preemption.OutcomeWaiting || e.Statuses != nil ||
+		len(e.Extenders) > 0 {
 		return nil
 	}
 	g := &preemption.Gang{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Members: []*preemption.Pod{p}}
-	k := &planCheck{tenants: newTenants(c, e, g), nodes: []*preemption.Node{r.Node}, single: true, cleared: r.ClearNominations}
+	k := &planCheck{
+		tenants: newTenants(c, e, g), nodes: []*preemption.Node{r.Node}, single: true, cleared: r.ClearNominations,
+	}
 	k.orders = e.Orders
 	if len(e.Orders) == 0 {
 		k.orders = preemption.DefaultOrders()
 	}
-	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && e.Accept == nil && e.Sampling == nil && k.monotoneOrders(), s.Most)
+	exact := r.Exact && e.Accept == nil && e.Sampling == nil && k.monotoneOrders()
+	return k.run(r.Outcome, r.Victims, r.Violations, exact, s.Most)
 }
 
 // A planCheck holds one plan against the definitions.
@@ -71,7 +77,9 @@ func (k *planCheck) must(ok bool, format string, args ...any) {
 	}
 }
 
-func (k *planCheck) run(outcome preemption.Outcome, victims []*preemption.Victim, violations int, exact bool, most int) error {
+func (k *planCheck) run(
+	outcome preemption.Outcome, victims []*preemption.Victim, violations int, exact bool, most int,
+) error {
 	pods, gone := (&preemption.Candidate{Victims: victims}).Pods(), podSet{}
 	for _, p := range pods {
 		gone[p] = true
@@ -98,7 +106,9 @@ func (k *planCheck) run(outcome preemption.Outcome, victims []*preemption.Victim
 // potential returns the pods that rule 4 lets the gang evict.
 func (k *planCheck) potential() (pods []*preemption.Pod) {
 	for _, u := range k.units {
-		pods = append(pods, slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool { return !k.mayGo(u, p) })...)
+		pods = append(pods, slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool {
+			return !k.mayGo(u, p)
+		})...)
 	}
 	return pods
 }
@@ -167,13 +177,16 @@ func (k *planCheck) fits(gone podSet, nodes []*preemption.Node) bool {
 	m, node := k.gang.Members[last], nodes[last]
 	if key := k.gang.Within; key != "" {
 		value, labelled := node.Labels[key]
-		if !labelled || slices.ContainsFunc(nodes, func(n *preemption.Node) bool { return n != nil && n.Labels[key] != value }) {
+		if !labelled ||
+			slices.ContainsFunc(nodes, func(n *preemption.Node) bool { return n != nil && n.Labels[key] != value }) {
 			return false
 		}
 	}
 	view := overlay{k.cluster, map[*preemption.Node][]*preemption.Pod{}, podSet{}}
 	for _, n := range k.cluster.Nodes() {
-		view.pods[n] = slices.DeleteFunc(slices.Clone(k.cluster.PodsOn(n)), func(p *preemption.Pod) bool { return gone[p] })
+		view.pods[n] = slices.DeleteFunc(slices.Clone(k.cluster.PodsOn(n)), func(p *preemption.Pod) bool {
+			return gone[p]
+		})
 		for _, p := range k.cluster.NominatedTo(n.Name) {
 			view.bound[p] = k.isMember(p)
 		}
@@ -244,7 +257,9 @@ func (k *planCheck) checkBest(pods []*preemption.Pod, placed int, cost []int64) 
 				}
 			}
 			if len(pods) >= want && k.forbids(gone, pods) == "" && k.place(gone, chosen, nil) {
-				better := slices.SortedFunc(maps.Keys(gone), func(a, b *preemption.Pod) int { return cmp.Compare(a.String(), b.String()) })
+				better := slices.SortedFunc(maps.Keys(gone), func(a, b *preemption.Pod) int {
+					return cmp.Compare(a.String(), b.String())
+				})
 				k.must(false, "the result is exact, but placing %v by evicting %v is better", pods, better)
 				return
 			}
@@ -263,7 +278,8 @@ func (k *planCheck) place(gone podSet, chosen int, nodes []*preemption.Node) boo
 	return slices.ContainsFunc(k.cluster.Nodes(), func(n *preemption.Node) bool {
 		if k.single {
 			here := maps.Clone(gone)
-			if maps.DeleteFunc(here, func(p *preemption.Pod, _ bool) bool { return p.NodeName != n.Name }); !k.fits(here, []*preemption.Node{n}) {
+			maps.DeleteFunc(here, func(p *preemption.Pod, _ bool) bool { return p.NodeName != n.Name })
+			if !k.fits(here, []*preemption.Node{n}) {
 				return false
 			}
 		}

@@ -40,7 +40,9 @@ type podSet map[*preemption.Pod]bool
 
 func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Gang) *tenants {
 	state := c.State()
-	t := &tenants{cluster: c, evaluator: e, gang: g, home: g.Members[0].Queue, queues: map[string]*preemption.Queue{"": {}}}
+	t := &tenants{
+		cluster: c, evaluator: e, gang: g, home: g.Members[0].Queue, queues: map[string]*preemption.Queue{"": {}},
+	}
 	t.groupRules, t.evictable = groupRulesOf(state), podSet{}
 	t.orders = slices.Insert(preemption.DefaultOrders(), 2, preemption.LowestCost)
 	for _, q := range state.Queues {
@@ -74,7 +76,9 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 }
 
 func (t *tenants) isMember(p *preemption.Pod) bool {
-	return slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool { return m.Namespace == p.Namespace && m.Name == p.Name })
+	return slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool {
+		return m.Namespace == p.Namespace && m.Name == p.Name
+	})
 }
 
 // path lists a queue and its ancestors.
@@ -174,7 +178,9 @@ func (t *tenants) borrows(queue string, pods []*preemption.Pod, uses ...use) boo
 }
 
 func running(pods []*preemption.Pod) []*preemption.Pod {
-	return slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating })
+	return slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool {
+		return p.Termination != preemption.NotTerminating
+	})
 }
 
 // left returns the running pods without the victims.
@@ -298,7 +304,9 @@ func (t *tenants) guaranteed(pods []*preemption.Pod, left use, placed []*preempt
 
 // staying is rule 7: it returns a test for the pods of the own queue that these members have to spare.
 func (t *tenants) staying(members []*preemption.Pod) func(pods ...*preemption.Pod) bool {
-	holds := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool { return t.holdsAt(p) < t.gang.Priority })
+	holds := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool {
+		return t.holdsAt(p) < t.gang.Priority
+	})
 	if !t.needsClaim() || !t.borrows(t.home, members, t.useBy(t.left(t.evictable), holds, members)) {
 		return func(...*preemption.Pod) bool { return false }
 	}
@@ -372,7 +380,9 @@ func (t *tenants) broken(gone podSet, placed []*preemption.Pod, yields func(*pre
 	if len(t.queues) == 1 {
 		return ""
 	}
-	own := slices.DeleteFunc(running(slices.Collect(maps.Keys(gone))), func(p *preemption.Pod) bool { return p.Queue != t.home })
+	own := slices.DeleteFunc(running(slices.Collect(maps.Keys(gone))), func(p *preemption.Pod) bool {
+		return p.Queue != t.home
+	})
 	left := t.useBy(t.left(gone))
 	after := []use{left, t.useBy(placed, slices.DeleteFunc(slices.Clone(t.nominated), yields))}
 	unearned := []use{left, t.useBy(placed, t.nominated, own)}
@@ -463,7 +473,8 @@ func (t *tenants) cost(gone podSet) []int64 {
 		if u.minimum > 0 && len(u.Pods) > u.minimum {
 			ended++
 		}
-		if queue := u.Pods[0].Queue; len(running(u.Pods)) > 0 && (queue == t.home || t.outside(queue, t.rank(u.Victim))) {
+		queue := u.Pods[0].Queue
+		if len(running(u.Pods)) > 0 && (queue == t.home || t.outside(queue, t.rank(u.Victim))) {
 			own = 1
 		}
 	}
@@ -490,6 +501,10 @@ func (t *tenants) cost(gone podSet) []int64 {
 // monotoneOrders reports whether the orders are the default ones, with or without LowestCost. Under
 // these no victim that could be spared improves a plan, so the best of all sets is the best plan.
 func (t *tenants) monotoneOrders() bool {
-	others := slices.DeleteFunc(slices.Clone(t.orders), func(o preemption.Order) bool { return o.Name == preemption.LowestCost.Name })
-	return slices.EqualFunc(others, preemption.DefaultOrders(), func(a, b preemption.Order) bool { return a.Name == b.Name })
+	others := slices.DeleteFunc(slices.Clone(t.orders), func(o preemption.Order) bool {
+		return o.Name == preemption.LowestCost.Name
+	})
+	return slices.EqualFunc(others, preemption.DefaultOrders(), func(a, b preemption.Order) bool {
+		return a.Name == b.Name
+	})
 }

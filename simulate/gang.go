@@ -21,7 +21,8 @@ func (s *Simulation) addGang(g *preemption.Gang) error {
 		return fmt.Errorf("simulate: gang %s is there twice", g)
 	}
 	if g.Required < 0 || g.Required > len(g.Members) {
-		return fmt.Errorf("simulate: gang %s: %d required of %d members: want a number from 0 to that of the members", g, g.Required, len(g.Members))
+		return fmt.Errorf("simulate: gang %s: %d required of %d members: want a number from 0 to that of the members",
+			g, g.Required, len(g.Members))
 	}
 	s.gangs[n] = &gang{spec: g}
 	for _, m := range g.Members {
@@ -149,12 +150,16 @@ func (s *Simulation) confine(e *preemption.Evaluator, g *gang) {
 	if e.Filters == nil {
 		e.Filters = preemption.DefaultFilters()
 	}
-	e.Filters = append(slices.Clip(e.Filters), preemption.NodeFilter("GangDomain", func(_ *preemption.Pod, n *preemption.Node) preemption.Status {
-		if n.Labels[key] == domain {
-			return preemption.Status{}
-		}
-		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were outside the domain of the gang's bound members"}}
-	}))
+	e.Filters = append(slices.Clip(e.Filters),
+		preemption.NodeFilter("GangDomain", func(_ *preemption.Pod, n *preemption.Node) preemption.Status {
+			if n.Labels[key] == domain {
+				return preemption.Status{}
+			}
+			return preemption.Status{
+				Code:    preemption.Unresolvable,
+				Reasons: []string{"node(s) were outside the domain of the gang's bound members"},
+			}
+		}))
 }
 
 func (s *Simulation) planner() preemption.Planner {
@@ -187,7 +192,8 @@ func (s *Simulation) bindGang(t *task, r *preemption.GangResult) error {
 func (s *Simulation) preemptFor(t *task, r *preemption.GangResult) error {
 	first := t.members[0]
 	at := s.record(Preemption{
-		By: first.pod, Gang: t.gang.spec, Victims: r.Delete, Waiting: r.Terminating, Borrowings: r.Borrowings, Parent: first.cause, line: first.index,
+		By: first.pod, Gang: t.gang.spec, Victims: r.Delete, Waiting: r.Terminating, Borrowings: r.Borrowings,
+		Parent: first.cause, line: first.index,
 	})
 	victims := s.victims(r.Delete)
 	violations := s.judge(victims, at, r.Violations)

@@ -64,11 +64,13 @@ func playFair(ctx context.Context, nodes int, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d nodes. %s (weight %d) uses them all, and %s (weight %d) submits as much.\n\n", nodes, rivals[0], weights[0], rivals[1], weights[1])
+	fmt.Fprintf(out, "%d nodes. %s (weight %d) uses them all, and %s (weight %d) submits as much.\n\n",
+		nodes, rivals[0], weights[0], rivals[1], weights[1])
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(table, "team\tshare of the GPUs\tin use at the end\t")
 	for _, q := range shares {
-		fmt.Fprintf(table, "%s\t%.2f\t%.2f\t\n", q.Name, float64(q.Guarantee[trace.GPU])/1000, float64(report.Cluster().QueueUse(q.Name)[trace.GPU])/1000)
+		fmt.Fprintf(table, "%s\t%.2f\t%.2f\t\n",
+			q.Name, float64(q.Guarantee[trace.GPU])/1000, float64(report.Cluster().QueueUse(q.Name)[trace.GPU])/1000)
 	}
 	fmt.Fprintf(table, "\nThe simulation: %s.\n", report.Ending())
 	return table.Flush()

@@ -46,7 +46,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
-		fmt.Fprint(stdout, "Usage: tenants [flags]\n\nThree teams reclaim their guarantees from a fourth that has borrowed them.\n\n")
+		fmt.Fprint(stdout, "Usage: tenants [flags]\n\n"+
+			"Three teams reclaim their guarantees from a fourth that has borrowed them.\n\n")
 		flags.SetOutput(stdout)
 		flags.PrintDefaults()
 		return 0
@@ -89,7 +90,8 @@ func play(ctx context.Context, nodes int, out io.Writer) error {
 	fmt.Fprintf(out, "%d nodes, %d GPUs. Three teams are guaranteed %d each, and web %d cores.\n\n",
 		nodes, 3*w.teams[0].guarantee/1000, w.teams[0].guarantee/1000, w.teams[3].guarantee/1000)
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)
-	fmt.Fprint(out, "GPUs or cores in use with the library (share of the guarantee), and pods evicted so far by each method:\n\n")
+	fmt.Fprint(out, "GPUs or cores in use with the library (share of the guarantee), "+
+		"and pods evicted so far by each method:\n\n")
 	fmt.Fprint(table, "hour\t")
 	for _, t := range w.teams {
 		fmt.Fprintf(table, "%s\t", t.name)
@@ -108,10 +110,12 @@ func play(ctx context.Context, nodes int, out io.Writer) error {
 	if w.first != "" {
 		fmt.Fprintf(out, "\nThe first reclaim: %s.\n", w.first)
 	}
-	fmt.Fprintln(table, "\nmethod\treclaims\tpods evicted\tof top priority\tGPUs evicted\tGPUs gained\tpods without a place\t")
+	fmt.Fprintln(table,
+		"\nmethod\treclaims\tpods evicted\tof top priority\tGPUs evicted\tGPUs gained\tpods without a place\t")
 	for i, x := range []*world{w, usual} {
 		gained := x.used(x.teams[1]) + x.used(x.teams[2])
-		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t\n", []string{"library", "usual"}[i], x.reclaims, x.evicted, x.top, x.gpus/1000, gained/1000, x.refused)
+		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t\n",
+			[]string{"library", "usual"}[i], x.reclaims, x.evicted, x.top, x.gpus/1000, gained/1000, x.refused)
 	}
 	if err := table.Flush(); err != nil {
 		return err

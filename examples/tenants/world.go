@@ -60,7 +60,9 @@ func newWorld(count int, usual bool) (*world, error) {
 		{"web", preemption.CPU, cores / 5, cpuOnly},
 	}}
 	for _, t := range w.teams {
-		state.Queues = append(state.Queues, &preemption.Queue{Name: t.name, Guarantee: preemption.Resources{t.resource: t.guarantee}})
+		state.Queues = append(state.Queues, &preemption.Queue{
+			Name: t.name, Guarantee: preemption.Resources{t.resource: t.guarantee},
+		})
 	}
 	for i, at := range trace.BestFit(nodes, pods) {
 		if at >= 0 {
@@ -77,7 +79,10 @@ func newWorld(count int, usual bool) (*world, error) {
 }
 
 func newPod(team, name string, like *trace.Pod) *preemption.Pod {
-	return &preemption.Pod{Namespace: team, Name: name, UID: name, Queue: team, Priority: trace.Priority[like.QoS], Requests: like.Requests(), Object: like}
+	return &preemption.Pod{
+		Namespace: team, Name: name, UID: name, Queue: team, Priority: trace.Priority[like.QoS],
+		Requests: like.Requests(), Object: like,
+	}
 }
 
 // patience is how many of a team's pods may find no place before it stops for the hour.
@@ -145,7 +150,9 @@ var reclaiming = preemption.Evaluator{
 }
 
 // decide returns the node for a pod, nil if there is none, and the victims.
-func (w *world) decide(ctx context.Context, e *preemption.Evaluator, p *preemption.Pod) (*preemption.Node, []*preemption.Pod, error) {
+func (w *world) decide(
+	ctx context.Context, e *preemption.Evaluator, p *preemption.Pod,
+) (*preemption.Node, []*preemption.Pod, error) {
 	if w.usual != nil {
 		for n, err := range e.Fitting(ctx, w.cluster, p) {
 			return n, nil, err

@@ -59,8 +59,10 @@ func TestTree(t *testing.T) {
 
 func TestStatedGuaranteeIsNoSum(t *testing.T) {
 	tree, err := New([]Queue{
-		{Name: "root"}, {Name: "stated", Parent: "root", Guarantee: gpus(1)}, {Name: "leaf", Parent: "stated", Guarantee: gpus(5)},
-		{Name: "huge"}, {Name: "x", Parent: "huge", Guarantee: gpus(math.MaxInt64)}, {Name: "y", Parent: "huge", Guarantee: gpus(9)},
+		{Name: "root"}, {Name: "stated", Parent: "root", Guarantee: gpus(1)},
+		{Name: "leaf", Parent: "stated", Guarantee: gpus(5)},
+		{Name: "huge"}, {Name: "x", Parent: "huge", Guarantee: gpus(math.MaxInt64)},
+		{Name: "y", Parent: "huge", Guarantee: gpus(9)},
 	})
 	if err != nil || tree.Guarantee(1, 0) != 1 || tree.Guarantee(4, 0) != math.MaxInt64 {
 		t.Errorf("%+v, %v; want 1 for root, and the largest amount for huge", tree, err)
@@ -78,7 +80,10 @@ func TestUsage(t *testing.T) {
 	clone := u.Clone()
 	u.Add(train, []int64{12, 5}, -1)
 	for _, u := range []Usage{clone, carried} {
-		got := []int64{u.Use(org, gpu), u.OverGuarantee(research, gpu), u.OverGuarantee(org, gpu), u.OverLimit(research, cpu), u.OverLimit(org, cpu)}
+		got := []int64{
+			u.Use(org, gpu), u.OverGuarantee(research, gpu), u.OverGuarantee(org, gpu), u.OverLimit(research, cpu),
+			u.OverLimit(org, cpu),
+		}
 		if want := []int64{6, 2, -1, 2, 0}; !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
@@ -94,8 +99,13 @@ func TestUsage(t *testing.T) {
 }
 
 func TestAllErrorsAreNamed(t *testing.T) {
-	_, err := New([]Queue{{Name: "below", Parent: "a"}, {Name: "a", Parent: "b"}, {Name: "b", Parent: "a"}, {Name: "b"}, {Name: "c", Parent: "d", Limit: gpus(-1)}})
-	for _, want := range []string{"a -> b -> a", "queue b: there already is", "parent d is unknown", "limit of gpu is -1"} {
+	_, err := New([]Queue{
+		{Name: "below", Parent: "a"}, {Name: "a", Parent: "b"}, {Name: "b", Parent: "a"}, {Name: "b"},
+		{Name: "c", Parent: "d", Limit: gpus(-1)},
+	})
+	for _, want := range []string{
+		"a -> b -> a", "queue b: there already is", "parent d is unknown", "limit of gpu is -1",
+	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want an error with %q", err, want)
 		}

@@ -47,8 +47,10 @@ type Tree struct {
 
 // New validates the queues and builds their tree. The error joins all that is wrong.
 func New(queues []Queue) (*Tree, error) {
-	t := &Tree{names: []string{""}, numbers: map[string]int{"": Implicit}, parents: []int{None}, byPriority: []bool{false},
-		inner: make([]bool, len(queues)+1)}
+	t := &Tree{
+		names: []string{""}, numbers: map[string]int{"": Implicit}, parents: []int{None},
+		byPriority: []bool{false}, inner: make([]bool, len(queues)+1),
+	}
 	var errs []error
 	for i, q := range queues {
 		if q.Name == "" {
@@ -64,7 +66,8 @@ func New(queues []Queue) (*Tree, error) {
 	for _, q := range queues {
 		parent, known := t.numbers[q.Parent]
 		if !known {
-			errs = append(errs, fmt.Errorf("queue %s: its parent %s is unknown: add the parent first", q.Name, q.Parent))
+			errs = append(errs, fmt.Errorf("queue %s: its parent %s is unknown: add the parent first",
+				q.Name, q.Parent))
 		}
 		if parent == Implicit {
 			parent = None
@@ -76,7 +79,8 @@ func New(queues []Queue) (*Tree, error) {
 	}
 	for i, q := range queues {
 		if q.ByPriority && t.inner[i+1] {
-			errs = append(errs, fmt.Errorf("queue %s: it has ByPriority and queues below it: set ByPriority on leaves", q.Name))
+			errs = append(errs, fmt.Errorf("queue %s: it has ByPriority and queues below it: set ByPriority on leaves",
+				q.Name))
 		}
 	}
 	order, err := t.childrenFirst()
@@ -126,7 +130,8 @@ func (t *Tree) childrenFirst() ([]int, error) {
 	for q := t.parents[first]; q != first; q = t.parents[q] {
 		cycle += " -> " + t.names[q]
 	}
-	return nil, fmt.Errorf("queue %s: it is its own ancestor, in the cycle %s -> %[1]s: change a parent", t.names[first], cycle)
+	return nil, fmt.Errorf("queue %s: it is its own ancestor, in the cycle %s -> %[1]s: change a parent",
+		t.names[first], cycle)
 }
 
 // setAmounts lays out guarantees and limits. An unstated guarantee is the sum of the children's.

@@ -165,7 +165,9 @@ func (p *problem) mayEvict(i int, gone uint) bool {
 	}
 	back := gone &^ (1 << i)
 	return !slices.ContainsFunc(p.side(x.queue, p.home), func(q int) bool {
-		overInAsked := slices.ContainsFunc(asked, func(r int) bool { return x.holds[r] > 0 && p.over(q, r, back, false) })
+		overInAsked := slices.ContainsFunc(asked, func(r int) bool {
+			return x.holds[r] > 0 && p.over(q, r, back, false)
+		})
 		return !overInAsked || !p.borrows(q, x.holds, back, false)
 	})
 }
@@ -214,14 +216,16 @@ func (p *problem) pose(t *testing.T) posed {
 		}
 	}
 	s := posed{p: p, plan: reclaim.NewPlan(use, quota.NewUsage(tree), reclaim.Preemptor{
-		Queue: p.home, AnyClaim: p.anyClaim, Respect: true, Wanted: p.request[:], Evictable: func() []int64 { return evictable },
+		Queue: p.home, AnyClaim: p.anyClaim, Respect: true, Wanted: p.request[:],
+		Evictable: func() []int64 { return evictable },
 	})}
 	s.plan.Request(p.request[:], +1)
 	s.plan.Survey(counts)
 	pdb := s.plan.AddPDB(p.allowed)
 	for i, x := range p.pods {
 		e := &reclaim.Eviction{
-			ID: int32(i), Queue: x.queue, Freed: x.holds[:], Unit: x.holds[:], Cost: p.cost(1 << i), Lower: x.priority < 2,
+			ID: int32(i), Queue: x.queue, Freed: x.holds[:], Unit: x.holds[:], Cost: p.cost(1 << i),
+			Lower: x.priority < 2,
 		}
 		if x.protected {
 			e.PDBs = []int32{pdb}
@@ -251,7 +255,9 @@ func (posed) Err() error                         { return nil }
 // search returns the set that a search finds.
 func (s posed) search(search reclaim.Search) (set uint, r reclaim.Result) {
 	search.Plan, search.Cluster = s.plan, s
-	search.Nearby = slices.DeleteFunc(s.Pool(quota.None), func(e *reclaim.Eviction) bool { return !s.p.pods[e.ID].nearby })
+	search.Nearby = slices.DeleteFunc(s.Pool(quota.None), func(e *reclaim.Eviction) bool {
+		return !s.p.pods[e.ID].nearby
+	})
 	for resource, missing := range s.p.lacks {
 		lack := reclaim.Lack{Missing: missing}
 		for _, e := range search.Nearby {
@@ -322,7 +328,9 @@ func TestSearchAgainstAllSets(t *testing.T) {
 			seen[fmt.Sprint(name, " found ", r.Found, " cut ", r.Cut)]++
 		}
 	}
-	for _, kind := range []string{"best found true cut false", "best found false cut false", "sets found true cut true"} {
+	for _, kind := range []string{
+		"best found true cut false", "best found false cut false", "sets found true cut true",
+	} {
 		if seen[kind] < size.Of(1, 25) {
 			t.Errorf("too few of %q: %v", kind, seen)
 		}

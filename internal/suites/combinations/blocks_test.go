@@ -17,7 +17,8 @@ import (
 
 // padded adds idle pods, so that the cluster is too large to be searched to the end.
 func padded(queue string, s state) state {
-	s.Nodes, s.Pods = append(s.Nodes, node("aside", size(0, 0))), append(s.Pods, pods(15, "pad", queue, "aside", 99, nil)...)
+	s.Nodes = append(s.Nodes, node("aside", size(0, 0)))
+	s.Pods = append(s.Pods, pods(15, "pad", queue, "aside", 99, nil)...)
 	return s
 }
 

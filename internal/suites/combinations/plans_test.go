@@ -17,9 +17,10 @@ func TestByPriorityGangFitsItsPlan(t *testing.T) {
 	nominee := pod("nominee", "team", "", 0, size(2, 1))
 	nominee.NominatedNode = "n"
 	c := cluster(t, padded("plain", state{
-		Nodes:  list(node("n", size(4, 8))),
-		Queues: list(queue("team", resources{gpu: 2, preemption.CPU: 0}), &preemption.Queue{Name: "plain", ByPriority: true}),
-		Pods:   append(pods(2, "low", "plain", "n", 0, gpus(2)), nominee),
+		Nodes: list(node("n", size(4, 8))),
+		Queues: list(queue("team", resources{gpu: 2, preemption.CPU: 0}),
+			&preemption.Queue{Name: "plain", ByPriority: true}),
+		Pods: append(pods(2, "low", "plain", "n", 0, gpus(2)), nominee),
 	}))
 	members := append(list(pod("launcher", "plain", "", 9, size(0, 1))), pods(2, "worker", "plain", "", 9, gpus(1))...)
 	for _, planner := range list[preemption.Planner](preemption.GivenPlacement{}, preemption.BestPlacement{}) {
@@ -56,7 +57,9 @@ func TestUnusedQueueLosesNoPlan(t *testing.T) {
 	free.Labels, other.Labels = map[string]string{"zone": "z"}, map[string]string{"zone": "z"}
 	low, member := pod("low", "", "other", 0, nil), pod("member", "", "", 9, gpus(2))
 	member.Labels = map[string]string{"app": "web"}
-	low.Constraints = &preemption.Constraints{PodAntiAffinity: list(preemption.PodAffinityTerm{TopologyKey: "zone", Selector: selecting(member)})}
+	low.Constraints = &preemption.Constraints{
+		PodAntiAffinity: list(preemption.PodAffinityTerm{TopologyKey: "zone", Selector: selecting(member)}),
+	}
 	c := cluster(t, padded("", state{Nodes: list(free, other), Queues: list(queue("unused", nil)), Pods: list(low)}))
 	wantDeleted(t, decideGang(t, c, gang("train", 9, member)), "low")
 }
@@ -70,10 +73,15 @@ func TestExtenderDoesNotBreakARespectedPDB(t *testing.T) {
 		DisruptionBudgets: list(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "db", Selector: selecting(db)}),
 	})
 	adds := func(_ context.Context, _ *preemption.Pod, in []*preemption.Candidate) ([]*preemption.Candidate, error) {
-		return list(&preemption.Candidate{Node: n, Victims: append(list(preemption.NewPodVictim(db, n)), in[0].Victims...)}), nil
+		return list(&preemption.Candidate{
+			Node: n, Victims: append(list(preemption.NewPodVictim(db, n)), in[0].Victims...),
+		}), nil
 	}
-	e := preemption.Evaluator{Budgets: preemption.BudgetsRespected, Extenders: list(preemption.Extender{Name: "adds", Process: adds})}
-	if r, err := e.Preempt(t.Context(), c, pod("urgent", "", "", 9, gpus(1))); err != nil || slices.Contains(r.Delete, db) {
+	e := preemption.Evaluator{
+		Budgets: preemption.BudgetsRespected, Extenders: list(preemption.Extender{Name: "adds", Process: adds}),
+	}
+	if r, err := e.Preempt(t.Context(), c, pod("urgent", "", "", 9, gpus(1))); err != nil ||
+		slices.Contains(r.Delete, db) {
 		t.Errorf("%v, %v; want db spared", r, err)
 	}
 }
@@ -98,11 +106,14 @@ func TestNoRunningPodIsEvictedInVain(t *testing.T) {
 func spreadOverHosts() (state, *preemption.Pod) {
 	full, empty := node("full", gpus(3)), node("empty", size(0, 1))
 	full.Labels, empty.Labels = map[string]string{"host": "full"}, map[string]string{"host": "empty"}
-	stays, leaving, member := pod("stays", "", "full", 99, nil), pod("leaving", "", "full", 0, nil), pod("member", "", "", 9, gpus(1))
+	stays, leaving := pod("stays", "", "full", 99, nil), pod("leaving", "", "full", 0, nil)
+	member := pod("member", "", "", 9, gpus(1))
 	member.Labels = map[string]string{"app": "web"}
 	stays.Labels, leaving.Labels, leaving.Termination = member.Labels, member.Labels, preemption.TerminatingOther
 	member.Constraints = &preemption.Constraints{
-		TopologySpread: list(preemption.TopologySpreadConstraint{TopologyKey: "host", MaxSkew: 1, Selector: selecting(member)}),
+		TopologySpread: list(preemption.TopologySpreadConstraint{
+			TopologyKey: "host", MaxSkew: 1, Selector: selecting(member),
+		}),
 	}
 	return state{Nodes: list(full, empty), Pods: list(stays, leaving, pod("job", "", "full", 0, gpus(3)))}, member
 }
@@ -125,10 +136,12 @@ func TestDefaultPlannerSearchesBeforeItGivesUp(t *testing.T) {
 	}
 	c := cluster(t, state{
 		Nodes: list(node("n1", gpus(1)), node("n2", gpus(1)), node("n3", gpus(2))), Pods: running,
-		DisruptionBudgets: list(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "db", Selector: selecting(running[0]), Allowed: 1}),
+		DisruptionBudgets: list(&preemption.PodDisruptionBudget{
+			Namespace: "ns", Name: "db", Selector: selecting(running[0]), Allowed: 1,
+		}),
 	})
 	one := preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 1 })
-	for _, e := range list(preemption.Evaluator{Budgets: preemption.BudgetsRespected}, preemption.Evaluator{Accept: one}) {
+	for _, e := range []preemption.Evaluator{{Budgets: preemption.BudgetsRespected}, {Accept: one}} {
 		r, err := e.PreemptGroup(fixture.Strict(t), c, gang("train", 9, pods(2, "worker", "", "", 9, gpus(1))...), nil)
 		if err != nil || !slices.Equal(names(r.Delete), list("large")) {
 			t.Errorf("%v, %v; want the large pod evicted", r.Explain(), err)
@@ -142,10 +155,13 @@ func TestPodTriesOtherVictimsAfterAVeto(t *testing.T) {
 		Nodes: list(node("n", gpus(4))), Queues: list(queue("unused", nil)),
 		Pods: append(pods(2, "small", "", "n", 0, gpus(1)), pod("large", "", "n", 1, gpus(2))),
 	}))
-	e := preemption.Evaluator{Accept: func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) preemption.Status {
+	e := preemption.Evaluator{Accept: func(
+		_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim,
+	) preemption.Status {
 		return preemption.Status{Code: preemption.Code(min(len(victims)-1, 1))}
 	}}
-	if r, err := e.Preempt(fixture.Strict(t), c, pod("urgent", "", "", 9, gpus(2))); err != nil || !slices.Equal(names(r.Delete), list("large")) {
+	if r, err := e.Preempt(fixture.Strict(t), c, pod("urgent", "", "", 9, gpus(2))); err != nil ||
+		!slices.Equal(names(r.Delete), list("large")) {
 		t.Errorf("%+v, %v; want the large pod evicted", r, err)
 	}
 }
@@ -158,7 +174,9 @@ func TestLastCheckDropsAPlan(t *testing.T) {
 		Pods: list(pod("cheap", "", "n1", 0, gpus(1)), pod("costly", "", "n2", 1, gpus(1))),
 	})
 	p, lies, drops := pod("urgent", "", "", 9, gpus(1)), 0, 0
-	e := preemption.Evaluator{Accept: func(_ *preemption.Pod, n *preemption.Node, _ []*preemption.Victim) preemption.Status {
+	e := preemption.Evaluator{Accept: func(
+		_ *preemption.Pod, n *preemption.Node, _ []*preemption.Victim,
+	) preemption.Status {
 		if n.Name == "n1" && lies == 0 {
 			return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"no"}}
 		}

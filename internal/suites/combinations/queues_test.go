@@ -27,10 +27,14 @@ func TestPodWithoutGPUsDoesNotBlockAGuarantee(t *testing.T) {
 // Another queue's guarantee of cpu neither stops a team's reclaim of GPUs nor takes its GPUs.
 func TestGuaranteeOfCoresDoesNotCancelOneOfGPUs(t *testing.T) {
 	queues := list(queue("vision", gpus(4)), queue("speech", gpus(4)), queue("web", size(0, 8)))
-	c := cluster(t, state{Nodes: list(node("n", size(8, 64))), Queues: queues, Pods: pods(2, "speech", "speech", "n", 0, size(4, 1))})
+	c := cluster(t, state{
+		Nodes: list(node("n", size(8, 64))), Queues: queues, Pods: pods(2, "speech", "speech", "n", 0, size(4, 1)),
+	})
 	wantDeleted(t, decide(t, c, pod("train", "vision", "", 0, size(4, 1))), "speech")
 
-	c = cluster(t, state{Nodes: list(node("n", size(4, 8))), Queues: queues, Pods: list(pod("train", "vision", "n", 1000, size(4, 8)))})
+	c = cluster(t, state{
+		Nodes: list(node("n", size(4, 8))), Queues: queues, Pods: list(pod("train", "vision", "n", 1000, size(4, 8))),
+	})
 	wantNoPlan(t, decide(t, c, pod("shop", "web", "", 0, size(0, 1))))
 }
 
@@ -39,7 +43,8 @@ func TestGPUsAreTakenFromWhoBorrowedGPUs(t *testing.T) {
 	c := cluster(t, state{
 		Nodes:  list(node("n", size(6, 96))),
 		Queues: list(queue("vision", size(2, 16)), queue("speech", size(2, 16)), queue("search", size(2, 16))),
-		Pods:   append(pods(2, "speech", "speech", "n", 0, size(1, 12)), pods(4, "search", "search", "n", 1, size(1, 1))...),
+		Pods: append(pods(2, "speech", "speech", "n", 0, size(1, 12)),
+			pods(4, "search", "search", "n", 1, size(1, 1))...),
 	})
 	wantDeleted(t, decide(t, c, pod("train", "vision", "", 0, size(1, 1))), "search")
 }
@@ -127,7 +132,8 @@ func TestMemberDoesNotEndItsOwnGroup(t *testing.T) {
 		CustomGroups: true,
 		Nodes:        list(node("n", size(0, 4))),
 		PodGroups:    list(group("train", 0)),
-		Pods:         append(inGroup("train", pods(3, "worker", "", "n", 10, size(0, 1))...), pod("other", "", "n", 50, size(0, 1))),
+		Pods: append(inGroup("train", pods(3, "worker", "", "n", 10, size(0, 1))...),
+			pod("other", "", "n", 50, size(0, 1))),
 	})
 	g := gang("train", 100, pod("launcher", "", "", 100, size(0, 1)))
 	wantDeleted(t, decideGang(t, c, g), "other")
@@ -163,7 +169,8 @@ func TestDivideKeepsAGuaranteeThatIsDemanded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if i := slices.IndexFunc(shares, func(q *preemption.Queue) bool { return q.Name == "team" }); shares[i].Guarantee[gpu] != 8 {
+	i := slices.IndexFunc(shares, func(q *preemption.Queue) bool { return q.Name == "team" })
+	if shares[i].Guarantee[gpu] != 8 {
 		t.Errorf("the team gets %v; want its 8 GPUs", shares[i].Guarantee)
 	}
 }
@@ -245,11 +252,15 @@ func TestGangStopsWaitingOnACordonedNode(t *testing.T) {
 	for _, x := range []struct {
 		custom, cordoned bool
 		want             preemption.Outcome
-	}{{true, true, preemption.OutcomePreempt}, {true, false, preemption.OutcomeWaiting}, {false, true, preemption.OutcomeWaiting}} {
+	}{
+		{true, true, preemption.OutcomePreempt}, {true, false, preemption.OutcomeWaiting},
+		{false, true, preemption.OutcomeWaiting},
+	} {
 		first, leaving := node("first", gpus(1)), pod("leaving", "", "first", 0, gpus(1))
 		first.Unschedulable, leaving.Termination = x.cordoned, preemption.TerminatingByPreemption
 		c := cluster(t, state{
-			CustomGroups: x.custom, Nodes: list(first, node("second", gpus(1))), Pods: list(leaving, pod("low", "", "second", 0, gpus(1))),
+			CustomGroups: x.custom, Nodes: list(first, node("second", gpus(1))),
+			Pods: list(leaving, pod("low", "", "second", 0, gpus(1))),
 		})
 		for _, a := range decideGang(t, c, gang("train", 9, nominee("worker", "", "first", 9, gpus(1)))) {
 			if a.outcome != x.want {
@@ -292,17 +303,21 @@ func TestRefusalNamesTheQueueAndTheResource(t *testing.T) {
 
 func TestWarningOfAResourceThatIsNotNamed(t *testing.T) {
 	queues := list(queue("vision", gpus(4)), queue("web", size(0, 8)), queue("spare", nil))
-	healthy := list(pod("train", "vision", "n", 0, size(1, 1)), pod("shop", "web", "n", 0, size(0, 1)), pod("any", "spare", "n", 0, size(1, 1)))
+	healthy := list(pod("train", "vision", "n", 0, size(1, 1)), pod("shop", "web", "n", 0, size(0, 1)),
+		pod("any", "spare", "n", 0, size(1, 1)))
+	prepare, render := pod("prepare", "vision", "n", 0, size(0, 1)), pod("render", "web", "", 0, size(1, 1))
 	for want, p := range map[string]*preemption.Pod{
 		"": pod("idle", "vision", "n", 0, nil),
-		"queue vision: its guarantee does not name cpu, which pods such as ns/prepare": pod("prepare", "vision", "n", 0, size(0, 1)),
-		"queue web: its guarantee does not name " + gpu:                                pod("render", "web", "", 0, size(1, 1)),
+		"queue vision: its guarantee does not name cpu, which pods such as ns/prepare": prepare,
+		"queue web: its guarantee does not name " + gpu:                                render,
 	} {
-		got := cluster(t, state{Nodes: list(node("n", size(8, 8))), Queues: queues, Pods: append(list(p), healthy...)}).Warnings()
+		c := cluster(t, state{Nodes: list(node("n", size(8, 8))), Queues: queues, Pods: append(list(p), healthy...)})
+		got := c.Warnings()
 		if want == "" && len(got) == 0 {
 			continue
 		}
-		if want == "" || len(got) != 1 || got[0].Kind != preemption.WarnUnnamedResource || !strings.HasPrefix(got[0].String(), want) {
+		if want == "" || len(got) != 1 || got[0].Kind != preemption.WarnUnnamedResource ||
+			!strings.HasPrefix(got[0].String(), want) {
 			t.Errorf("with %s: %v, want %q", p, got, want)
 		}
 	}
@@ -316,12 +331,14 @@ func TestAnyClaimKeepsGuarantees(t *testing.T) {
 		Pods:   pods(3, "speech", "speech", "n", 5, gpus(1)),
 	})
 	e := preemption.Evaluator{AnyClaim: true}
-	if _, err := e.Preempt(t.Context(), c, pod("p", "none", "", 0, gpus(1))); err == nil || !strings.Contains(err.Error(), "set Eligible") {
+	if _, err := e.Preempt(t.Context(), c, pod("p", "none", "", 0, gpus(1))); err == nil ||
+		!strings.Contains(err.Error(), "set Eligible") {
 		t.Errorf("%v, want an error that asks for Eligible", err)
 	}
 	e.Eligible = preemption.EligibleIfAll()
 	for n, want := range []preemption.Outcome{preemption.OutcomePreempt, preemption.OutcomeUnhelpful} {
-		if r, err := e.Preempt(fixture.Strict(t), c, pod("p", "none", "", 0, gpus(int64(n+1)))); err != nil || r.Outcome != want {
+		if r, err := e.Preempt(fixture.Strict(t), c, pod("p", "none", "", 0, gpus(int64(n+1)))); err != nil ||
+			r.Outcome != want {
 			t.Errorf("%d GPUs: %+v, %v; want %v", n+1, r, err, want)
 		}
 	}
@@ -330,7 +347,9 @@ func TestAnyClaimKeepsGuarantees(t *testing.T) {
 // A filter that wants one certain half of 30 pods gone hides its plan from every search. One that
 // refuses whatever is gone, and says that it is monotone, leaves no doubt.
 func TestSearchThatGivesUpSaysSo(t *testing.T) {
-	c := cluster(t, state{Nodes: list(node("n", gpus(1))), Queues: list(queue("all", nil)), Pods: pods(30, "p", "all", "n", 0, nil)})
+	c := cluster(t, state{
+		Nodes: list(node("n", gpus(1))), Queues: list(queue("all", nil)), Pods: pods(30, "p", "all", "n", 0, nil),
+	})
 	for monotone, want := range map[bool]bool{false: true, true: false} {
 		evenLeft := func(_ *preemption.Pod, _ *preemption.Node, there []*preemption.Pod) preemption.Status {
 			odd := func(p *preemption.Pod) bool { return p.Name[len(p.Name)-1]%2 == 1 }
@@ -339,7 +358,9 @@ func TestSearchThatGivesUpSaysSo(t *testing.T) {
 			}
 			return preemption.Status{}
 		}
-		e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), preemption.PodsFilter("even", monotone, evenLeft))}
+		e := preemption.Evaluator{
+			Filters: append(preemption.DefaultFilters(), preemption.PodsFilter("even", monotone, evenLeft)),
+		}
 		p := pod("urgent", "all", "", 9, gpus(1))
 		r, err := e.Preempt(t.Context(), c, p)
 		if err != nil || r.Outcome != preemption.OutcomeUnhelpful || strings.Contains(r.Reason, "cut short") != want {

@@ -33,7 +33,9 @@ func constrain(g *preemption.Gang, c *preemption.Constraints) {
 func workers(n int, gpus int64) *preemption.Gang {
 	g := &preemption.Gang{Name: "train", Priority: 10}
 	for i := range n {
-		g.Members = append(g.Members, &preemption.Pod{Name: fmt.Sprint("worker-", i), Priority: 10, Requests: preemption.Resources{"gpu": gpus}})
+		g.Members = append(g.Members, &preemption.Pod{
+			Name: fmt.Sprint("worker-", i), Priority: 10, Requests: preemption.Resources{"gpu": gpus},
+		})
 	}
 	return g
 }
@@ -45,14 +47,21 @@ func TestShapesShareAVictim(t *testing.T) {
 	s := preemption.ClusterState{PodGroups: []*preemption.PodGroup{{Name: "g", DisruptionMode: preemption.DisruptAll}}}
 	for i := range 8 {
 		name := fmt.Sprint("n", i)
-		s.Nodes = append(s.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{"gpu": 2, preemption.PodCount: 9},
-			Labels: map[string]string{"host": name, "rack": fmt.Sprint(i / 4), "zone": fmt.Sprint(i % 2)}})
+		s.Nodes = append(s.Nodes, &preemption.Node{
+			Name:        name,
+			Allocatable: preemption.Resources{"gpu": 2, preemption.PodCount: 9},
+			Labels:      map[string]string{"host": name, "rack": fmt.Sprint(i / 4), "zone": fmt.Sprint(i % 2)},
+		})
 		if i >= 4 {
-			s.Pods = append(s.Pods, &preemption.Pod{Name: name, NodeName: name, Group: "g", Requests: preemption.Resources{"gpu": 2}})
+			s.Pods = append(s.Pods, &preemption.Pod{
+				Name: name, NodeName: name, Group: "g", Requests: preemption.Resources{"gpu": 2},
+			})
 			continue
 		}
 		for _, pod := range []string{"a", "b"} {
-			s.Pods = append(s.Pods, &preemption.Pod{Name: name + pod, NodeName: name, Requests: preemption.Resources{"gpu": 1}})
+			s.Pods = append(s.Pods, &preemption.Pod{
+				Name: name + pod, NodeName: name, Requests: preemption.Resources{"gpu": 1},
+			})
 		}
 	}
 	c := fixture.NewCluster(t, s)
@@ -61,11 +70,14 @@ func TestShapesShareAVictim(t *testing.T) {
 		"per host": {PodAntiAffinity: towardsJob("host")},
 		"one rack": {PodAffinity: towardsJob("rack")},
 		"spread":   {TopologySpread: spreadOver("zone", 1)},
-		"all":      {PodAntiAffinity: towardsJob("host"), PodAffinity: towardsJob("rack"), TopologySpread: spreadOver("zone", 2)},
+		"all": {
+			PodAntiAffinity: towardsJob("host"), PodAffinity: towardsJob("rack"), TopologySpread: spreadOver("zone", 2),
+		},
 	} {
 		g := workers(4, 2)
 		constrain(g, constraints)
-		if r := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
+		r := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{})
+		if fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
 			t.Errorf("%s: want the group evicted:\n%s", name, r.Explain())
 		}
 	}
@@ -76,7 +88,8 @@ func TestShapesShareAVictim(t *testing.T) {
 		m.Constraints = &preemption.Constraints{PodAffinity: towardsJob("rack")}
 	}
 	g.Members[0].Labels, g.Members[0].Requests = jobSelector().MatchLabels, nil
-	if r := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
+	r := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{})
+	if fmt.Sprint(names(r.Delete)) != "[n4 n5 n6 n7]" {
 		t.Errorf("with a launcher: want the group evicted:\n%s", r.Explain())
 	}
 }
@@ -102,7 +115,8 @@ func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 		if r.Outcome == preemption.OutcomePreempt {
 			preempted++
 		}
-		if best := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{}); placed(best) < placed(r) {
+		best := legalPlan(t, fixture.Strict(t), preemption.Evaluator{}, c, g, preemption.BestPlacement{})
+		if placed(best) < placed(r) {
 			t.Fatalf("seed %d: the best placement has fewer members:\n%s", seed, best.Explain())
 		}
 	}
@@ -116,16 +130,24 @@ func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 func constrainedCase(t *testing.T, r *rand.Rand) (*preemption.Cluster, *preemption.Gang) {
 	draw := func() *preemption.Constraints {
 		key := []string{"host", "rack"}[r.IntN(2)]
-		return []*preemption.Constraints{{PodAntiAffinity: towardsJob(key)}, {PodAffinity: towardsJob(key)}, {TopologySpread: spreadOver(key, 1+r.Int32N(2))}, nil}[r.IntN(4)]
+		return []*preemption.Constraints{
+			{PodAntiAffinity: towardsJob(key)}, {PodAffinity: towardsJob(key)},
+			{TopologySpread: spreadOver(key, 1+r.Int32N(2))}, nil,
+		}[r.IntN(4)]
 	}
 	var s preemption.ClusterState
 	for i := range 4 + r.IntN(6) {
 		name := fmt.Sprint("n", i)
-		s.Nodes = append(s.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{"gpu": 4, preemption.PodCount: 9},
-			Labels: map[string]string{"host": name, "rack": fmt.Sprint(r.IntN(3))}})
+		s.Nodes = append(s.Nodes, &preemption.Node{
+			Name:        name,
+			Allocatable: preemption.Resources{"gpu": 4, preemption.PodCount: 9},
+			Labels:      map[string]string{"host": name, "rack": fmt.Sprint(r.IntN(3))},
+		})
 		for j := range 3 + r.IntN(2) {
 			id := fmt.Sprint(name, "-", j)
-			p := &preemption.Pod{Name: id, UID: id, NodeName: name, Priority: r.Int32N(12), Requests: preemption.Resources{"gpu": 1}}
+			p := &preemption.Pod{
+				Name: id, UID: id, NodeName: name, Priority: r.Int32N(12), Requests: preemption.Resources{"gpu": 1},
+			}
 			switch r.IntN(25) {
 			case 0, 1:
 				p.Labels = map[string]string{"job": "train"}

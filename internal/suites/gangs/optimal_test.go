@@ -38,7 +38,8 @@ func TestGangsAgainstGangs(t *testing.T) {
 	best := preemption.BestPlacement{}
 	judge(t, all, 29, []way{
 		{"best", best, nil, count{21, 21, 0}, count{616, 615, 0}},
-		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 }, count{15, 15, 0}, count{448, 447, 0}},
+		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 },
+			count{15, 15, 0}, count{448, 447, 0}},
 		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{205, 204, 0}},
 		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{616, 614, 0}},
 	})
@@ -72,7 +73,8 @@ func TestMixedPods(t *testing.T) {
 		if r.Node != nil {
 			placed = 1
 		}
-		if got, want := rank(x, placed, names(r.Delete)), rank(x, x.Best.Members(), x.Best.Victims[0]); !slices.Equal(got, want) {
+		got, want := rank(x, placed, names(r.Delete)), rank(x, x.Best.Members(), x.Best.Victims[0])
+		if !slices.Equal(got, want) {
 			t.Errorf("%s: evicting %v ranks %v, want %v", x.Name, r.Delete, got, want)
 		}
 		decided++
@@ -182,7 +184,10 @@ func rank(x *cases.Case, placed int, names []string) []int64 {
 	return []int64{int64(-placed), min(pods, 1), violations, own, top, ended, cost}
 }
 
-func legalPlan(t *testing.T, ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, g *preemption.Gang, planner preemption.Planner) *preemption.GangResult {
+func legalPlan(
+	t *testing.T, ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, g *preemption.Gang,
+	planner preemption.Planner,
+) *preemption.GangResult {
 	t.Helper()
 	r, err := e.PreemptGroup(ctx, c, g, planner)
 	if err == nil {
@@ -195,7 +200,9 @@ func legalPlan(t *testing.T, ctx context.Context, e preemption.Evaluator, c *pre
 }
 
 func placed(r *preemption.GangResult) int {
-	return len(slices.DeleteFunc(slices.Clone(r.Assignments), func(a preemption.Assignment) bool { return a.Node == nil }))
+	return len(slices.DeleteFunc(slices.Clone(r.Assignments), func(a preemption.Assignment) bool {
+		return a.Node == nil
+	}))
 }
 
 func names(pods []*preemption.Pod) (list []string) {
@@ -230,13 +237,15 @@ func TestBestPlanSoFar(t *testing.T) {
 		}
 		c, g, left := fixture.NewCluster(t, x.State()), x.Gang(), 1<<30
 		whole := legalPlan(t, endAfter{t.Context(), &left}, preemption.Evaluator{}, c, g, preemption.BestPlacement{})
-		if again := legalPlan(t, t.Context(), preemption.Evaluator{}, c.Clone(), g, preemption.BestPlacement{}); again.Explain() != whole.Explain() {
+		again := legalPlan(t, t.Context(), preemption.Evaluator{}, c.Clone(), g, preemption.BestPlacement{})
+		if again.Explain() != whole.Explain() {
 			t.Errorf("%s: two plans:\n%s\n%s", x.Name, whole.Explain(), again.Explain())
 		}
 		asked, had := 1<<30-left, false
 		for n := 0; n < asked; n += 1 + asked/12 {
 			left := n
-			r, err := new(preemption.Evaluator).PreemptGroup(endAfter{context.Background(), &left}, c, g, preemption.BestPlacement{})
+			r, err := new(preemption.Evaluator).PreemptGroup(endAfter{context.Background(), &left}, c, g,
+				preemption.BestPlacement{})
 			if errors.Is(err, context.Canceled) && !had {
 				continue
 			}

@@ -29,7 +29,8 @@ var rareSeeds = []int{2264, 7768, 6665, 8019}
 
 // planners are the default one, the best one, and one with a custom placer.
 var planners = []preemption.Planner{
-	nil, preemption.BestPlacement{}, preemption.GivenPlacement{Placer: preemption.FirstNode(preemption.DefaultFilters()...)},
+	nil, preemption.BestPlacement{},
+	preemption.GivenPlacement{Placer: preemption.FirstNode(preemption.DefaultFilters()...)},
 }
 
 // A trial is one question under test.
@@ -100,7 +101,9 @@ func (x *trial) hasTenants() bool {
 }
 
 func (x *trial) settings() preemptiontest.Settings {
-	return preemptiontest.Settings{Evaluator: x.Evaluator, Release: x.State.Release, Groups: x.cluster.Groups(), Most: 6}
+	return preemptiontest.Settings{
+		Evaluator: x.Evaluator, Release: x.State.Release, Groups: x.cluster.Groups(), Most: 6,
+	}
 }
 
 // trusts reports whether a pod's decision rests on a word that the library does not check.
@@ -125,7 +128,8 @@ func (x *trial) fitsLater(r *preemption.Result) bool {
 // spread kube-scheduler's own plans may not; that is reported as not legal, and is no error.
 func (x *trial) checkGang(r *preemption.GangResult, planner preemption.Planner) (legal bool, err error) {
 	_, best := planner.(preemption.BestPlacement)
-	upstream := !best && !x.hasTenants() && x.Evaluator.Budgets != preemption.BudgetsRespected && x.Evaluator.Accept == nil
+	upstream := !best && !x.hasTenants() && x.Evaluator.Budgets != preemption.BudgetsRespected &&
+		x.Evaluator.Accept == nil
 	own := r.Gang.Members[0].Constraints
 	err = preemptiontest.CheckGang(x.cluster, r, x.settings())
 	if upstream && own != nil && len(own.TopologySpread) > 0 && len(r.Terminating) > 0 {

@@ -22,7 +22,8 @@ func contended(t *testing.T, seed uint64) simulate.World {
 	for i := range 1 + r.IntN(3) {
 		gpus := 3 + r.IntN(6)
 		allocatable := preemption.Resources{"gpu": int64(gpus), preemption.CPU: 8, preemption.PodCount: 99}
-		capacity, state.Nodes = capacity+gpus, append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: allocatable})
+		capacity += gpus
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: allocatable})
 	}
 	a := r.IntN(capacity + 1)
 	state.Queues = []*preemption.Queue{
@@ -36,8 +37,9 @@ func contended(t *testing.T, seed uint64) simulate.World {
 	var w simulate.World
 	for i := range 3 + r.IntN(capacity/2+2) {
 		job := preemption.Pod{
-			Queue: state.Queues[r.IntN(3)].Name, Priority: r.Int32N(4), GracePeriod: time.Duration(r.IntN(2)) * 30 * time.Second,
-			Requests: preemption.Resources{"gpu": r.Int64N(4), preemption.CPU: 1 + r.Int64N(3)},
+			Queue: state.Queues[r.IntN(3)].Name, Priority: r.Int32N(4),
+			GracePeriod: time.Duration(r.IntN(2)) * 30 * time.Second,
+			Requests:    preemption.Resources{"gpu": r.Int64N(4), preemption.CPU: 1 + r.Int64N(3)},
 		}
 		gang := &preemption.Gang{Name: fmt.Sprint("job", i), Priority: job.Priority}
 		pods, at := 1, time.Duration(r.IntN(4))*time.Minute

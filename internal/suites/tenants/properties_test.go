@@ -47,7 +47,9 @@ func (k tally) count(home string, outcome preemption.Outcome, victims []*preempt
 
 func (k tally) check(t *testing.T) {
 	t.Log(k)
-	for _, kind := range []string{"preempt", "unhelpful", "fits", "foreign", "outside", "by priority", "group ends", "group shrinks"} {
+	for _, kind := range []string{
+		"preempt", "unhelpful", "fits", "foreign", "outside", "by priority", "group ends", "group shrinks",
+	} {
 		if k[kind] < size.Of(1, 3) && !t.Failed() {
 			t.Errorf("too few decisions of the kind %q: %v", kind, k)
 		}
@@ -69,14 +71,17 @@ func TestPods(t *testing.T) {
 				c, e, p := w.cluster(), w.evaluator(), w.preemptor()
 				r := agree(w, &e, c, p)
 				seen.count(p.Queue, r.Outcome, r.Victims)
-				if err := preemptiontest.CheckResult(c, nil, p, r, preemptiontest.Settings{Evaluator: e, Most: bruteForcePods}); err != nil {
+				settings := preemptiontest.Settings{Evaluator: e, Most: bruteForcePods}
+				if err := preemptiontest.CheckResult(c, nil, p, r, settings); err != nil {
 					t.Fatalf("%v\n%v%s", err, w, describe(p))
 				}
 				if scale.name == "small" {
 					best := e
 					best.Victims = preemption.VictimsBest
-					if b := agree(w, &best, c, p); b.Outcome != r.Outcome || !b.Exact && b.Outcome != preemption.OutcomeFits {
-						t.Fatalf("%v, but the best victims give %v, exact %t\n%v%s", r.Outcome, b.Outcome, b.Exact, w, describe(p))
+					b := agree(w, &best, c, p)
+					if b.Outcome != r.Outcome || !b.Exact && b.Outcome != preemption.OutcomeFits {
+						t.Fatalf("%v, but the best victims give %v, exact %t\n%v%s",
+							r.Outcome, b.Outcome, b.Exact, w, describe(p))
 					}
 				}
 				noPingPong(w, &e, c, r.Delete, r.Terminating, []preemption.Assignment{{Pod: p, Node: r.Node}})
@@ -95,7 +100,8 @@ func agree(w *world, e *preemption.Evaluator, c *preemption.Cluster, p *preempti
 	if err != nil {
 		w.Fatal(err)
 	}
-	if a, b := hooks.Decision(r, nil), hooks.Decision(&x.Result, nil); a != b || !slices.Equal(r.Borrowings, x.Borrowings) {
+	a, b := hooks.Decision(r, nil), hooks.Decision(&x.Result, nil)
+	if a != b || !slices.Equal(r.Borrowings, x.Borrowings) {
 		w.Fatalf("Preempt: %s\nExamine: %s\n%v%s%s", a, b, w, describe(p), x.Explain())
 	}
 	return r
@@ -114,7 +120,8 @@ func TestHooks(t *testing.T) {
 			e.Victims = preemption.VictimsReprieve // VictimsBest takes no custom order
 		}
 		e.Statuses = nil // its example refuses nodes that fit
-		if err := preemptiontest.CheckResult(c, nil, p, agree(w, &e, c, p), preemptiontest.Settings{Evaluator: e}); err != nil {
+		r := agree(w, &e, c, p)
+		if err := preemptiontest.CheckResult(c, nil, p, r, preemptiontest.Settings{Evaluator: e}); err != nil {
 			t.Fatalf("%v\n%v%s", err, w, describe(p))
 		}
 	})
@@ -132,7 +139,9 @@ func TestGangs(t *testing.T) {
 				}
 				c, e, g := w.cluster(), w.evaluator(), w.gang(scale.members)
 				placer := preemption.FirstNode(preemption.DefaultFilters()...)
-				for i, planner := range []preemption.Planner{preemption.BestPlacement{}, nil, preemption.GivenPlacement{Placer: placer}} {
+				for i, planner := range []preemption.Planner{
+					preemption.BestPlacement{}, nil, preemption.GivenPlacement{Placer: placer},
+				} {
 					r, err := e.PreemptGroup(fixture.Strict(t), c, g, planner)
 					if err != nil {
 						t.Fatal(err)
@@ -140,10 +149,12 @@ func TestGangs(t *testing.T) {
 					seen.count(g.Members[0].Queue, r.Outcome, r.Victims)
 					err = preemptiontest.CheckGang(c, r, preemptiontest.Settings{Evaluator: e, Most: bruteForcePods})
 					if err != nil || i == 0 && scale.name == "small" && !r.Exact {
-						t.Fatalf("%T: exact %t: %v\n%v%+v\n%s%s", planner, r.Exact, err, w, *g, describe(g.Members...), r.Explain())
+						t.Fatalf("%T: exact %t: %v\n%v%+v\n%s%s",
+							planner, r.Exact, err, w, *g, describe(g.Members...), r.Explain())
 					}
 					withoutGPU := func(m *preemption.Pod) bool { return m.Requests["gpu"] == 0 }
-					if len(g.Members) == 1 || !slices.ContainsFunc(g.Members, withoutGPU) { // else that member may borrow
+					// A member without a GPU may borrow.
+					if len(g.Members) == 1 || !slices.ContainsFunc(g.Members, withoutGPU) {
 						noPingPong(w, &e, c, r.Delete, r.Terminating, r.Assignments)
 					}
 				}
@@ -179,7 +190,10 @@ func TestGangsWithoutTenants(t *testing.T) {
 }
 
 // noPingPong carries a plan out. No victim may then evict a member, even if nothing else is eligible.
-func noPingPong(w *world, by *preemption.Evaluator, c *preemption.Cluster, victims, terminating []*preemption.Pod, placed []preemption.Assignment) {
+func noPingPong(
+	w *world, by *preemption.Evaluator, c *preemption.Cluster, victims, terminating []*preemption.Pod,
+	placed []preemption.Assignment,
+) {
 	if len(victims) == 0 || by.AnyPriority {
 		return
 	}
@@ -232,7 +246,8 @@ func TestUpdates(t *testing.T) {
 			fresh, err := preemption.NewCluster(state)
 			w.must(err)
 			if got, want := uses(c), recount(c); got != want || uses(fresh) != want || uses(before) != wasUsed {
-				t.Fatalf("use is %s, afresh %s, counted %s; a clone's was %s and is %s", got, uses(fresh), want, wasUsed, uses(before))
+				t.Fatalf("use is %s, afresh %s, counted %s; a clone's was %s and is %s",
+					got, uses(fresh), want, wasUsed, uses(before))
 			}
 			p := w.preemptor()
 			want := hooks.Decision(e.Preempt(context.Background(), c, p))
@@ -271,7 +286,9 @@ func (w *world) update(c *preemption.Cluster, e *preemption.Evaluator) error {
 	case 5:
 		return c.Nominate(w.pod(name()), []string{"", "n0", "gone"}[w.choose(3)])
 	case 6:
-		return c.SetPodGroup(&preemption.PodGroup{Name: "g0", DisruptionMode: preemption.DisruptionMode(w.choose(2)), MinCount: w.choose(4) - 1})
+		return c.SetPodGroup(&preemption.PodGroup{
+			Name: "g0", DisruptionMode: preemption.DisruptionMode(w.choose(2)), MinCount: w.choose(4) - 1,
+		})
 	case 7:
 		r, err := e.PreemptGroup(context.Background(), c, w.gang(3), preemption.BestPlacement{})
 		if err != nil {
@@ -303,7 +320,8 @@ func recount(c *preemption.Cluster) string {
 	state, named := c.State(), preemption.Resources{}
 	parents, all := map[string]string{}, map[string]preemption.Resources{}
 	for _, q := range state.Queues {
-		for _, resource := range slices.Concat(slices.Collect(maps.Keys(q.Guarantee)), slices.Collect(maps.Keys(q.Limit))) {
+		for _, resource := range slices.Concat(slices.Collect(maps.Keys(q.Guarantee)),
+			slices.Collect(maps.Keys(q.Limit))) {
 			named[resource] = 0
 		}
 	}
@@ -311,7 +329,8 @@ func recount(c *preemption.Cluster) string {
 		parents[q.Name], all[q.Name] = q.Parent, maps.Clone(named)
 	}
 	for _, p := range state.Pods {
-		counts := p.NodeName != "" && p.Termination == preemption.NotTerminating || p.NodeName == "" && p.NominatedNode != ""
+		counts := p.NodeName != "" && p.Termination == preemption.NotTerminating ||
+			p.NodeName == "" && p.NominatedNode != ""
 		for q := p.Queue; q != "" && counts; q = parents[q] {
 			for resource := range named {
 				if all[q][resource] += p.Requests[resource]; resource == preemption.PodCount {

@@ -68,7 +68,10 @@ func (w *world) pod(queue string) *preemption.Pod {
 		p.Priority += critical
 	}
 	if w.oneIn(16) { // it repels an app from its rack, which may be that of other members
-		term := preemption.PodAffinityTerm{TopologyKey: "rack", Selector: &preemption.Selector{MatchLabels: map[string]string{"app": fmt.Sprint(w.choose(3))}}}
+		term := preemption.PodAffinityTerm{
+			TopologyKey: "rack",
+			Selector:    &preemption.Selector{MatchLabels: map[string]string{"app": fmt.Sprint(w.choose(3))}},
+		}
 		p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
 	}
 	if w.oneIn(12) {
@@ -83,7 +86,12 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 	w.costs = w.oneIn(2)
 	w.addQueues(pods / 8)
 	for i := range 1 + w.choose(nodes) {
-		n := &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{"gpu": int64(w.choose(2)), preemption.CPU: int64(w.choose(4)), preemption.PodCount: 99}}
+		n := &preemption.Node{
+			Name: fmt.Sprint("n", i),
+			Allocatable: preemption.Resources{
+				"gpu": int64(w.choose(2)), preemption.CPU: int64(w.choose(4)), preemption.PodCount: 99,
+			},
+		}
 		if !w.oneIn(6) {
 			n.Labels = map[string]string{"rack": fmt.Sprint(w.choose(2 + nodes/8))}
 		}
@@ -91,11 +99,15 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 	}
 	groups := map[string]string{} // their queues
 	for i := range w.choose(2 + pods/6) {
-		g := &preemption.PodGroup{Name: fmt.Sprint("g", i), DisruptionMode: preemption.DisruptAll, MinCount: w.choose(3)}
+		g := &preemption.PodGroup{
+			Name: fmt.Sprint("g", i), DisruptionMode: preemption.DisruptAll, MinCount: w.choose(3),
+		}
 		w.state.PodGroups, groups[g.Name] = append(w.state.PodGroups, g), w.leaf()
 	}
 	if len(w.state.Queues) == 0 {
-		w.state.PodGroups = append(w.state.PodGroups, &preemption.PodGroup{Name: "elastic", DisruptionMode: preemption.DisruptAll, MinCount: 1})
+		w.state.PodGroups = append(w.state.PodGroups, &preemption.PodGroup{
+			Name: "elastic", DisruptionMode: preemption.DisruptAll, MinCount: 1,
+		})
 	}
 	for range pods/2 + w.choose(pods/2+1) {
 		p, n := w.pod(w.leaf()), w.state.Nodes[w.choose(len(w.state.Nodes))]
@@ -119,7 +131,9 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 	}
 	for app := range w.choose(4) - 1 {
 		selector := &preemption.Selector{MatchLabels: map[string]string{"app": fmt.Sprint(app)}}
-		w.state.DisruptionBudgets = append(w.state.DisruptionBudgets, &preemption.PodDisruptionBudget{Name: fmt.Sprint(app), Selector: selector, Allowed: int32(w.choose(2))})
+		w.state.DisruptionBudgets = append(w.state.DisruptionBudgets, &preemption.PodDisruptionBudget{
+			Name: fmt.Sprint(app), Selector: selector, Allowed: int32(w.choose(2)),
+		})
 	}
 	return w
 }
@@ -129,7 +143,9 @@ func (w *world) pad() {
 	w.state.Nodes = append(w.state.Nodes, &preemption.Node{Name: "aside"})
 	for i := range 15 {
 		name := fmt.Sprint("idle", i)
-		w.state.Pods = append(w.state.Pods, &preemption.Pod{Name: name, UID: name, NodeName: "aside", Priority: math.MaxInt32})
+		w.state.Pods = append(w.state.Pods, &preemption.Pod{
+			Name: name, UID: name, NodeName: "aside", Priority: math.MaxInt32,
+		})
 	}
 }
 
@@ -207,7 +223,9 @@ func (w *world) gang(members int) *preemption.Gang {
 }
 
 func (w *world) evaluator() preemption.Evaluator {
-	e := preemption.Evaluator{Victims: preemption.VictimPolicy(w.choose(2)), Budgets: preemption.BudgetPolicy(w.choose(3))}
+	e := preemption.Evaluator{
+		Victims: preemption.VictimPolicy(w.choose(2)), Budgets: preemption.BudgetPolicy(w.choose(3)),
+	}
 	if w.oneIn(4) {
 		e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 			return v.Pods[0].Labels["app"] != "2"
@@ -256,8 +274,10 @@ func describe(pods ...*preemption.Pod) (text string) {
 		if p.Constraints != nil {
 			repels = fmt.Sprint(" repels ", p.Constraints.PodAntiAffinity[0].Selector.MatchLabels)
 		}
-		text += fmt.Sprintf("pod %s on %q nominated %q queue %q group %q priority %d start %d %v %v cost %d ports %d termination %d%s\n",
-			p.Name, p.NodeName, p.NominatedNode, p.Queue, p.Group, p.Priority, p.Start.Unix(), p.Requests, p.Labels, p.Cost, len(p.HostPorts), p.Termination, repels)
+		text += fmt.Sprintf("pod %s on %q nominated %q queue %q group %q priority %d "+
+			"start %d %v %v cost %d ports %d termination %d%s\n",
+			p.Name, p.NodeName, p.NominatedNode, p.Queue, p.Group, p.Priority, p.Start.Unix(), p.Requests, p.Labels,
+			p.Cost, len(p.HostPorts), p.Termination, repels)
 	}
 	return text
 }

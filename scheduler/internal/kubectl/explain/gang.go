@@ -145,7 +145,9 @@ func groupDecision(s *situation.Situation, g *Gang, r *preemption.GangResult) *e
 	return d
 }
 
-func gangState(s *situation.Situation, g *Gang, r *preemption.GangResult) (state, reason string, waits []explanation.Terminating) {
+func gangState(
+	s *situation.Situation, g *Gang, r *preemption.GangResult,
+) (state, reason string, waits []explanation.Terminating) {
 	switch {
 	case g.notTried != "":
 		return explanation.StateNotTried, g.notTried, nil
@@ -159,7 +161,9 @@ func gangState(s *situation.Situation, g *Gang, r *preemption.GangResult) (state
 				})...)
 			}
 		}
-		waits = slices.CompactFunc(waits, func(a, b explanation.Terminating) bool { return a.Namespace == b.Namespace && a.Name == b.Name })
+		waits = slices.CompactFunc(waits, func(a, b explanation.Terminating) bool {
+			return a.Namespace == b.Namespace && a.Name == b.Name
+		})
 		return explanation.StateUnderWay, stuck(waits), waits
 	case r.Outcome == preemption.OutcomePreempt && len(r.Delete) == 0:
 		waits = waitingFor(s, r.Terminating)
@@ -171,7 +175,9 @@ func gangState(s *situation.Situation, g *Gang, r *preemption.GangResult) (state
 }
 
 // member explains what the gang's decision means for one of its pods.
-func member(ctx context.Context, s *situation.Situation, pod *preemption.Pod, g *Gang, decided *preemption.GangResult) (*Report, error) {
+func member(
+	ctx context.Context, s *situation.Situation, pod *preemption.Pod, g *Gang, decided *preemption.GangResult,
+) (*Report, error) {
 	r, err := alone(ctx, s, pod)
 	if err != nil {
 		return nil, err
@@ -183,7 +189,8 @@ func member(ctx context.Context, s *situation.Situation, pod *preemption.Pod, g 
 	d := groupDecision(s, g, decided)
 	r.Gang, e.PodGroup = decided, d
 	e.State, e.StateReason, e.WaitsFor = d.State, d.StateReason, d.WaitsFor
-	e.Outcome, e.Reason, e.Victims, e.PDBViolations, e.Message = d.Outcome, d.Reason, d.Victims, d.PDBViolations, d.Message
+	e.Outcome, e.Reason, e.Message = d.Outcome, d.Reason, d.Message
+	e.Victims, e.PDBViolations = d.Victims, d.PDBViolations
 	e.Node, e.DecidedBy, e.Candidates, e.LostNominations = "", "", []explanation.Candidate{}, nil
 	if decided.Outcome != preemption.OutcomeFits {
 		e.FitNodes = []string{}
