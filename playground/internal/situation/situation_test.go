@@ -177,8 +177,8 @@ func TestPresets(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		run := exec.Command("go", "run", ".")
-		run.Dir, run.Env = folder, append(os.Environ(), "GOFLAGS=-mod=mod")
+		run := exec.Command("go", "run", "-mod=mod", ".")
+		run.Dir = folder
 		got, err := run.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s\n%s", s.Title, err, got, program)
