@@ -201,7 +201,9 @@ func (s *soak) compare(done int) {
 	}
 }
 
+// inUse collects twice: what a sync.Pool happens to hold outlives one collection.
 func inUse() uint64 {
+	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
