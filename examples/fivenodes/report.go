@@ -33,6 +33,10 @@ func report(q question, cluster *preemption.Cluster, x *preemption.Examination) 
 
 	b.WriteString("\n== Why ==\n\n")
 	b.WriteString(x.Explain())
+	if x.DecidedBy == preemption.LatestStart.Name {
+		b.WriteString("\nThe nodes tie but for the age of their victims. The pods started a minute\n" +
+			"apart, node after node, and evicting the youngest loses the least work.\n")
+	}
 
 	if q.first {
 		b.WriteString("\nNext, try -priority 10000, then -priority 10000 -budget; -h lists all flags.\n")
