@@ -117,7 +117,7 @@ func TestSavedPolicy(t *testing.T) {
 	newPolicyBench(t, s).wantEvicts(urgent("a"), "n3", "batch")
 }
 
-// The sample of 09f59b0, with every argument turned on, and its overlay for both profiles.
+// The samples of 09f59b0 and 70681f4, with every argument turned on, and their overlays for both profiles.
 func TestSavedShadowAndOverlay(t *testing.T) {
 	overlay := Args{Budgets: BudgetsRespected, ViolateBudgetsFromPriority: new(int32(2000000000))}
 	sample := overlay
@@ -130,6 +130,8 @@ func TestSavedShadowAndOverlay(t *testing.T) {
 	}{
 		"testdata/config-09f59b0.yaml":  {1, sample, "n1", "web-1"},
 		"testdata/replace-09f59b0.yaml": {2, overlay, "n3", "batch"},
+		"testdata/config-70681f4.yaml":  {1, sample, "n1", "web-1"},
+		"testdata/replace-70681f4.yaml": {2, overlay, "n3", "batch"},
 	} {
 		saved, err := options.LoadConfigFromFile(klog.Background(), file)
 		if err != nil || len(saved.Profiles) != c.profiles {
