@@ -148,6 +148,7 @@ func scoreOf(victims []*Victim) score.Score {
 			s.AddPod(p.Priority, startOf(p.Start))
 			s.Cost = s.Cost.Plus(score.TotalOf(p.Cost))
 		}
+		s.Pinned += countPinned(v.Pods...)
 	}
 	return s
 }

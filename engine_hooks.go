@@ -28,10 +28,12 @@ func (f *fastSearch) followHooks() bool {
 		q.Spared = f.sparing
 	}
 	q.Ties, q.Reordered = len(f.leading) < len(f.Orders), f.Compare != nil
+	// The table does not know which pods are pinned. Its bounds count none, which no set beats.
+	pinned := slices.Contains(f.leading, best.Pinned)
 	switch {
-	case q.Reordered || q.Policy.Best && f.dryRuns:
+	case q.Reordered || q.Policy.Best && (f.dryRuns || pinned):
 		q.Verify = columnar.VerifyAll
-	case q.Ties || f.dryRuns || f.Accept != nil:
+	case q.Ties || f.dryRuns || pinned || f.Accept != nil:
 		q.Verify = columnar.VerifyProposal
 	default:
 		q.Verify = columnar.VerifyNone

@@ -83,7 +83,7 @@ func (p BudgetPolicy) validate() error {
 const ReasonProtectedBy = "Victims are protected by disruption budget "
 
 // ErrOrders is returned for [VictimsBest] with orders that it cannot follow: it
-// takes those of [DefaultOrders] and [LowestCost], in any order, each at most once.
+// takes those of [DefaultOrders], [LowestCost] and [FewestPinned], in any order, each at most once.
 var ErrOrders = errors.New("the best victims are defined by the built-in orders alone, each at most once")
 
 // criteria returns which of the built-in ones the orders are; no orders are
@@ -102,7 +102,7 @@ func leadingCriteria(orders []Order) (list []best.Criterion) {
 		return best.Default
 	}
 	builtin := [...]Order{best.Violations: FewestViolations, best.Top: LowestHighestPriority, best.Sum: LowestPrioritySum,
-		best.Pods: FewestPods, best.Start: LatestStart, best.Cost: LowestCost}
+		best.Pods: FewestPods, best.Start: LatestStart, best.Cost: LowestCost, best.Pinned: FewestPinned}
 	for _, o := range orders {
 		i := slices.IndexFunc(builtin[:], o.same)
 		if i < 0 || slices.Contains(list, best.Criterion(i)) {

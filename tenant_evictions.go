@@ -22,6 +22,7 @@ type tenancy struct {
 	preemptor *Pod  // for a gang, its first member
 	priority  int32 // for a gang, the group's
 	byCost    bool  // Pod.Cost counts
+	byPinned  bool  // Pod.Pinned counts
 	nominees
 
 	units   []boundUnit         // by the ID of an eviction
@@ -397,6 +398,9 @@ func (t *tenancy) costOf(victims ...*Victim) score.Plan {
 			running++
 			own := score.PlanOfPod(p.Priority, startOf(p.Start))
 			own.Cost = score.TotalOf(p.Cost)
+			if t.byPinned {
+				own.Pinned = countPinned(p)
+			}
 			if p.Queue == t.preemptor.Queue || t.lastResort(p) {
 				own.Own = 1
 			}

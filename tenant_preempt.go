@@ -34,6 +34,7 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	begin := func() *tenancy {
 		t := e.newTenancy(ctx, c, preemptor.Priority, preemptor)
 		t.byCost = slices.Contains(criteria, best.Cost)
+		t.byPinned = slices.ContainsFunc(e.Orders, FewestPinned.same)
 		t.request(+1, preemptor)
 		t.survey()
 		return t
@@ -126,6 +127,8 @@ func compareBy(criterion best.Criterion, a, b score.Plan) int {
 		return a.Cost.Compare(b.Cost)
 	case best.Pods:
 		return cmp.Compare(a.Pods, b.Pods)
+	case best.Pinned:
+		return cmp.Compare(a.Pinned, b.Pinned)
 	}
 	return cmp.Compare(b.Start, a.Start)
 }

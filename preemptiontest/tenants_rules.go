@@ -463,7 +463,11 @@ func (t *tenants) cost(gone podSet) []int64 {
 		top, sum = max(top, int64(p.Priority)), sum+int64(p.Priority)+1<<31
 		cost.Add(cost, big.NewInt(p.Cost))
 	}
+	pinned := int64(0)
 	for _, p := range stopped {
+		if p.Pinned() {
+			pinned++
+		}
 		if int64(p.Priority) == top && !p.Start.IsZero() {
 			start = min(start, p.Start.UnixNano())
 		}
@@ -485,6 +489,7 @@ func (t *tenants) cost(gone podSet) []int64 {
 		preemption.LowestCost.Name:            {high.Int64(), low.Int64()},
 		preemption.LowestPrioritySum.Name:     {sum},
 		preemption.FewestPods.Name:            {int64(len(stopped))},
+		preemption.FewestPinned.Name:          {pinned},
 		preemption.LatestStart.Name:           {-start},
 	}
 	var list []int64

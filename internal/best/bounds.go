@@ -33,6 +33,7 @@ type bounds struct {
 	sums   ranking
 	pods   ranking
 	starts ranking
+	pinned ranking // filled only if the order has that criterion
 	prices
 	ranked bool
 	rows   int // suffixes that have rankings of their own
@@ -177,6 +178,9 @@ func (s *Solver) rank() {
 	s.sums.fill(s.rows, n, false, func(i int) int64 { return s.unit(i).Cost.Sum })
 	s.pods.fill(s.rows, n, false, func(i int) int64 { return s.unit(i).Cost.Pods })
 	s.starts.fill(s.rows, n, true, func(i int) int64 { return s.unit(i).Cost.Start })
+	if slices.Contains(s.Order, Pinned) {
+		s.pinned.fill(s.rows, n, false, func(i int) int64 { return s.unit(i).Cost.Pinned })
+	}
 	s.ranked = true
 }
 
@@ -318,6 +322,14 @@ func (s *Solver) worse(i, with int) bool {
 				bound += s.pods.sum(s.row(i), m)
 			} else {
 				bound += unit.Cost.Pods + s.pods.sum(s.row(i), m-1)
+			}
+		case Pinned:
+			// As for the pods: at least m units go, and no m have fewer than the m with the fewest.
+			bound, rival = s.now.Pinned, s.rival.Pinned
+			if unit == nil {
+				bound += s.pinned.sum(s.row(i), m)
+			} else {
+				bound += unit.Cost.Pinned + s.pinned.sum(s.row(i), m-1)
 			}
 		case Cost:
 			least := s.now.Cost.Plus(score.TotalOf(s.leastCost(i, with)))

@@ -23,6 +23,7 @@ const (
 	Pods
 	Start
 	Cost
+	Pinned
 )
 
 // Default is kube-scheduler's order of the criteria.

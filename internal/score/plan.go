@@ -16,6 +16,7 @@ type Plan struct {
 	Sum, Pods  int64 // as in a Score
 	Start      int64 // the earliest among the pods of the top priority; later is better
 	Waits      int64 // terminating pods, which add to nothing else
+	Pinned     int64 // pods that are tied to their node, where that counts; [Plan.Compare] ignores it
 }
 
 // Free is the plan without victims.
@@ -47,6 +48,7 @@ func (p Plan) Plus(o Plan) Plan {
 	p.Sum += o.Sum
 	p.Pods += o.Pods
 	p.Waits += o.Waits
+	p.Pinned += o.Pinned
 	return p
 }
 
@@ -57,6 +59,7 @@ func (p Plan) AtLeast(o Plan) Plan {
 	both.Sum = max(p.Sum, o.Sum)
 	both.Pods = max(p.Pods, o.Pods)
 	both.Waits = max(p.Waits, o.Waits)
+	both.Pinned = max(p.Pinned, o.Pinned)
 	both.Cost = p.Cost
 	if o.Cost.Compare(p.Cost) > 0 {
 		both.Cost = o.Cost

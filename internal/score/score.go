@@ -25,6 +25,8 @@ type Score struct {
 
 	// Cost is the sum of the callers' costs; less is better. Only [ByCost] reads it.
 	Cost Total
+	// Pinned counts the pods that are tied to their node; fewer are better. Only [ByPinned] reads it.
+	Pinned int64
 }
 
 // Never is a start that none is later than.
@@ -59,6 +61,7 @@ func (s *Score) Add(o *Score) {
 	s.Sum += o.Sum
 	s.Pods += o.Pods
 	s.Cost = s.Cost.Plus(o.Cost)
+	s.Pinned += o.Pinned
 	s.startWith(o.Highest, o.Start)
 }
 
@@ -86,9 +89,9 @@ func (s *Score) Compare(o *Score) int {
 	return ByStart(s, o)
 }
 
-// Criteria are the five in their order and then the cost, for comparing by one alone. Each is
-// negative if a is better.
-var Criteria = [...]func(a, b *Score) int{ByViolations, ByTop, BySum, ByPods, ByStart, ByCost}
+// Criteria are the five in their order, then the cost and the pinned pods, for comparing by one
+// alone. Each is negative if a is better.
+var Criteria = [...]func(a, b *Score) int{ByViolations, ByTop, BySum, ByPods, ByStart, ByCost, ByPinned}
 
 func ByViolations(a, b *Score) int { return cmp.Compare(a.Violations, b.Violations) }
 
@@ -101,3 +104,5 @@ func ByPods(a, b *Score) int { return cmp.Compare(a.Pods, b.Pods) }
 func ByStart(a, b *Score) int { return cmp.Compare(b.Start, a.Start) }
 
 func ByCost(a, b *Score) int { return a.Cost.Compare(b.Cost) }
+
+func ByPinned(a, b *Score) int { return cmp.Compare(a.Pinned, b.Pinned) }

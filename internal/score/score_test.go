@@ -64,7 +64,7 @@ func TestCompareIsLexicographic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(name string) Score {
 			n := rapid.Int64Range(-1, 1)
-			return Score{n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), Total{}}
+			return Score{n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), Total{}, 0}
 		}
 		a, b := draw("a"), draw("b")
 		want := 0
