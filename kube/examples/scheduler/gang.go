@@ -83,6 +83,15 @@ func (s *scheduler) decideGang(ctx context.Context, c *preemption.Cluster, pendi
 		Namespace: first.Namespace, Name: first.Group, Priority: priority, Members: pending, MinCount: max(missing, 1),
 	}
 	r, err := s.evaluator.PreemptGroup(ctx, c, gang, preemption.BestPlacement{})
+	if err == nil && r.Outcome == preemption.OutcomeWaiting {
+		err = s.resume(c, pending, func(e *preemption.Evaluator) error {
+			rest, err := e.PreemptGroup(ctx, c, gang, preemption.BestPlacement{})
+			if err == nil && len(rest.Delete) > 0 {
+				r = rest
+			}
+			return err
+		})
+	}
 	if err != nil {
 		return plan{}, err
 	}

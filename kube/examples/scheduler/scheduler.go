@@ -102,6 +102,15 @@ func (s *scheduler) schedule(ctx context.Context, pods []*preemption.Pod) error 
 
 func (s *scheduler) decide(ctx context.Context, c *preemption.Cluster, pod *preemption.Pod) (plan, error) {
 	r, err := s.evaluator.Preempt(ctx, c, pod)
+	if err == nil && r.Outcome == preemption.OutcomeWaiting {
+		err = s.resume(c, []*preemption.Pod{pod}, func(e *preemption.Evaluator) error {
+			rest, err := e.Preempt(ctx, c, pod)
+			if err == nil && len(rest.Delete) > 0 {
+				r = rest
+			}
+			return err
+		})
+	}
 	if err != nil {
 		return plan{}, err
 	}
