@@ -76,6 +76,16 @@ func (b *Budget) Granted(pod *v1.Pod) bool {
 	return granted
 }
 
+// GrantedTo reports whether the Eviction API has charged the budget for this very pod, not for a
+// predecessor of its name. If the pod still runs, its eviction is under way or was cut off. Finishing
+// that costs no second disruption, but the budget has to be met without the pod.
+//
+// Both times have whole seconds, so an entry from the second of the pod's creation does not count.
+func (b *Budget) GrantedTo(pod *v1.Pod) bool {
+	at, granted := b.source.Status.DisruptedPods[pod.Name]
+	return granted && !pod.CreationTimestamp.IsZero() && at.After(pod.CreationTimestamp.Time)
+}
+
 // Budgets are all PDBs at one moment. They are never modified.
 type Budgets struct {
 	byName      map[types.NamespacedName]*Budget

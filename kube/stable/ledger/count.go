@@ -38,11 +38,11 @@ func (l *Ledger) count(pdb *policyv1.PodDisruptionBudget, own map[types.UID]ownV
 			free[pod.Name] = metav1.Time{}
 		case !ready(pod):
 			unready = append(unready, pod)
-		case l.evicting(pod, reservations) || victim.admitted && b.Granted(pod):
+		case l.evicting(pod, reservations) || victim.admitted && b.Granted(pod) || b.GrantedTo(pod):
 			leaving = append(leaving, pod)
 		case b.Granted(pod):
 			// Its eviction may be under way, so it is not healthy. But the entry may as well be a
-			// failed eviction's or a predecessor's, so it costs a disruption, as in the Eviction API.
+			// predecessor's, so it costs a disruption, as in the Eviction API.
 		default:
 			healthy++
 		}

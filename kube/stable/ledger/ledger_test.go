@@ -344,6 +344,29 @@ func TestListedPodHasNoPermit(t *testing.T) {
 	}
 }
 
+// The PDB needs three of its five pods. It lists web-0, and another pod has turned unready.
+func TestPodThatThePDBWasChargedForCostsNoMore(t *testing.T) {
+	created := time.Unix(100, 0)
+	for charged, want := range map[time.Time]int{created: 1, created.Add(time.Second): 0} {
+		w := newWorld(t)
+		w.changePod(0, func(p *v1.Pod) { p.CreationTimestamp = metav1.NewTime(created) })
+		violations := func(unreadyPod int, healthy int32) int {
+			w.changePod(unreadyPod, unready)
+			w.status(healthy)
+			w.changePDB(func(b *policyv1.PodDisruptionBudget) {
+				b.Status.DisruptedPods = map[string]metav1.Time{"web-0": metav1.NewTime(charged)}
+			})
+			return w.Budgets().Violations(w.pod[:1])
+		}
+		if got := violations(1, 3); got != want {
+			t.Errorf("charged %v after its creation: %d violations, want %d", charged.Sub(created), got, want)
+		}
+		if got := violations(2, 2); got != 1 {
+			t.Errorf("charged %v after its creation: %d violations although the PDB needs the pod", charged.Sub(created), got)
+		}
+	}
+}
+
 func TestAdmittedVictimIsNotChargedTwice(t *testing.T) {
 	w := newWorld(t)
 	w.changePod(4, unready)
