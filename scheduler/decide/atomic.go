@@ -32,8 +32,8 @@ func (r *round) remainders(ctx context.Context) (rounds []*round) {
 			klog.FromContext(ctx).Info("A PDB protects the rest of a pod group", "group", klog.KRef(key.Namespace, key.Name))
 			continue
 		}
-		next := r.d.newRound(nil, rest, reservation)
-		next.prepare(r.guard, r.candidate, r.preemptor)
+		next := r.d.newRound(r.guard, nil, rest, reservation)
+		next.candidate, next.preemptor = r.candidate, r.preemptor
 		rounds = append(rounds, next)
 	}
 	return rounds

@@ -27,10 +27,15 @@ type attempt struct {
 	guard    *guard // nil without a policy
 	turn     turn
 
-	decision Decision
-	clearing bool         // the pod's victims are still leaving
-	charged  budgetLister // the budgets that the library charged, in its order
-	message  string       // why preemption does not help, if that is known without a search
+	begunOn string // the node on which the pod's preemption has begun, if any
+	only    string // if not "", the one node to decide on
+
+	decision     Decision
+	clearing     bool         // the pod's victims are still leaving
+	backedOff    bool         // it has ended at a back-off
+	awaitsBudget bool         // a PDB keeps the pod from going on where it has begun
+	charged      budgetLister // the budgets that the library charged, in its order
+	message      string       // why preemption does not help, if that is known without a search
 }
 
 func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
@@ -39,26 +44,42 @@ func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
 		a.decision.Reason = "the pod is gone"
 		return nil, fwk.AsStatus(err)
 	}
+	if latest.UID != a.pod.UID { // it has been created again, and kube-scheduler would decide for the new pod
+		if a.guard != nil && !a.policy.Shadow {
+			a.decision.Reason = "the pod is gone"
+			return nil, fwk.AsStatus(fmt.Errorf("pod %s has been replaced by another of its name", klog.KObj(a.pod)))
+		}
+		a.turn = a.preemptors.of(latest.UID, latest).turn()
+	}
 	a.pod, a.decision.Pod = latest, latest
 	if a.policy.Shadow {
 		return a.shadow()
 	}
 	if a.guard != nil {
-		if node := a.turn.waitsOn(a.statuses); node != "" {
-			a.decision.Outcome, a.clearing = Ineligible, true
-			// Naming the node keeps the nomination even if the pod's status lacks it so far.
-			return framework.NewPostFilterResultWithNominatedNode(node), fwk.NewStatus(fwk.Unschedulable, preemption.ReasonTerminating)
-		}
+		a.begunOn, a.clearing = a.standing()
+		a.pod = withoutNomination(a.pod)
+	}
+	if a.clearing {
+		a.decision.Outcome = Ineligible
+		// Naming the node keeps the nomination even if the pod's status lacks it so far.
+		waiting := fwk.NewStatus(fwk.Unschedulable, preemption.ReasonTerminating)
+		return framework.NewPostFilterResultWithNominatedNode(a.begunOn), waiting
 	}
 	a.checkRoom(a.ctx, a.turn.preemptor, a.fitsWithout)
 	if status, _ := a.turn.preemptor.backingOff(); status != nil {
-		a.decision.Outcome = Ineligible
+		a.decision.Outcome, a.backedOff = Ineligible, true
 		return nil, status
 	}
-	if a.turn.phase == phaseWaiting {
-		a.pod = withoutNomination(a.pod)
+	if a.begunOn != "" {
+		if result, status := a.resume(); !status.IsRejected() {
+			return result, status
+		}
 	}
+	return a.preempt()
+}
 
+// preempt decides, and has the victims evicted.
+func (a *attempt) preempt() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decision.Reason = a.decide()
 	if a.decision.Outcome == Preempts {
 		if result, status, admitted := a.evict(); admitted {
@@ -85,32 +106,44 @@ func (a *attempt) end(result *fwk.PostFilterResult, status *fwk.Status) (*fwk.Po
 	p := a.turn.preemptor
 	backoff, keepsRoom := p.backingOff()
 	switch {
+	case status.IsSuccess() && a.awaitsOthers(result.NominatedNodeName):
+		a.noteOtherNodes()
+		a.endHeld(true)
 	case status.IsSuccess():
 		a.madeRoom(p, result.NominatedNodeName)
 		a.turn.end(phaseClearing, hold{})
 	case backoff != nil:
 		a.decision.HeldBy, status = []Rule{RuleBackoff}, backoff
-		if !keepsRoom && !a.clearing {
+		if !keepsRoom && a.begunOn == "" && !a.clearing {
 			result = framework.NewPostFilterResultWithNominatedNode("")
 		}
+	case a.backedOff: // the back-off has ended just now, and its phase is what has the pod tried again
 	case a.clearing:
 		a.turn.end(phaseClearing, hold{})
 	case a.guard == nil:
 		a.turn.end(phaseIdle, hold{})
 	default:
 		node := ""
-		if status.IsRejected() {
+		if a.awaitsBudget { // the victims' replacements would undo the evictions so far
+			node = a.begunOn
+			a.guard.held.endBy(a.guard.now.Add(recheck))
+		} else if status.IsRejected() {
 			node = a.nodeToWaitOn()
 		}
 		if node != "" || a.turn.phase == phaseWaiting {
 			result = framework.NewPostFilterResultWithNominatedNode(node)
 		}
-		if held := a.guard.held; len(held.rules) > 0 {
-			a.decision.HeldBy = sets.List(held.rules)
-		}
-		a.holdBack(a.ctx, a.turn, a.guard.held, node != "")
+		a.endHeld(node != "")
 	}
 	return result, status
+}
+
+// endHeld ends an attempt that has evicted nobody under a policy.
+func (a *attempt) endHeld(nominated bool) {
+	if rules := a.guard.held.rules; len(rules) > 0 {
+		a.decision.HeldBy = sets.List(rules)
+	}
+	a.holdBack(a.ctx, a.turn, a.guard.held, nominated)
 }
 
 // plain returns kube-scheduler's evaluator for the pod as the library read it. It
@@ -146,8 +179,20 @@ func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, adm
 	started := time.Now()
 	c := &check{Interface: a.evaluator.Interface, d: a.Decider, owner: a.turn.preemptor, guard: a.guard, want: decision}
 	e := a.plain()
-	e.Interface, e.PdbLister = c, a.charged
+	if a.guard != nil {
+		executor := a.handOver(func(chosen upstream.Candidate, preemptor upstream.ExecutorPreemptor) error {
+			c.round.candidate, c.round.preemptor = chosen, preemptor
+			return nil
+		})
+		e = upstream.NewEvaluator(e.PluginName, a.handle, c, executor)
+	}
+	e.Interface, e.PodLister, e.PdbLister = c, oneReading{pod: a.pod}, a.charged
 	result, status = e.Preempt(a.ctx, a.cycle, a.pod, narrowed{a.statuses, decision.Node})
+	if status.IsSuccess() && a.guard != nil {
+		if err := c.round.carryOut(a.ctx); err != nil {
+			result, status = nil, fwk.AsStatus(err)
+		}
+	}
 	decision.Checking = time.Since(started)
 	if !status.IsSuccess() && c.reservation != nil {
 		c.reservation.Cancel()
@@ -157,7 +202,7 @@ func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, adm
 		klog.FromContext(a.ctx).Info("The dry run of the chosen node does not bear the library out", "pod", klog.KObj(a.pod), "node", decision.Node,
 			"agreement", c.agreement, "victims", len(decision.Victims), "violations", decision.Violations, "found", c.found)
 	}
-	return result, status, c.admitted
+	return result, status, c.round != nil
 }
 
 // decide brings the state in step and asks the library. It returns why the decision is
@@ -213,6 +258,11 @@ func (a *attempt) ask() error {
 		Eligible: a.eligible(a.pod),
 		Compare:  a.compare(),
 	}
+	mayHelp := rest.mayHelp
+	if a.only != "" {
+		mayHelp = func(n *preemption.Node) bool { return n.Name == a.only }
+		e.Statuses = onlyWhere(mayHelp)
+	}
 	vetoes := a.guard.configure(&e)
 	for range attempts {
 		clear(vetoes)
@@ -227,7 +277,7 @@ func (a *attempt) ask() error {
 			outcome, nodes = Preempts, []*preemption.Node{r.Node}
 		case preemption.OutcomeUnhelpful:
 			outcome = Unhelpful
-			nodes = slices.DeleteFunc(slices.Clone(a.state.cluster.Nodes()), func(n *preemption.Node) bool { return !rest.mayHelp(n) })
+			nodes = slices.DeleteFunc(slices.Clone(a.state.cluster.Nodes()), func(n *preemption.Node) bool { return !mayHelp(n) })
 		case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
 			outcome, a.clearing = Ineligible, r.Outcome == preemption.OutcomeWaiting
 		default:
@@ -248,7 +298,7 @@ func (a *attempt) ask() error {
 				}
 			}
 		}
-		if outcome == Unhelpful && !a.options.CrossCheck && rest.listed && inTree.HasAll(rest.plugins...) {
+		if outcome == Unhelpful && a.only == "" && !a.options.CrossCheck && rest.listed && inTree.HasAll(rest.plugins...) {
 			if a.message, err = a.diagnose(preemptor, a.profile.inOrder(rest), nodes, vetoes); err != nil {
 				klog.FromContext(a.ctx).V(2).Info("kube-scheduler searches too", "pod", klog.KObj(a.pod), "reason", err)
 			}
@@ -256,6 +306,16 @@ func (a *attempt) ask() error {
 		return nil
 	}
 	return fmt.Errorf("nominations changed %d times", attempts)
+}
+
+// onlyWhere returns the Statuses by which evictions can help on no other nodes than these.
+func onlyWhere(mayHelp func(*preemption.Node) bool) func(*preemption.Node) (preemption.Status, bool) {
+	return func(n *preemption.Node) (preemption.Status, bool) {
+		if mayHelp(n) {
+			return preemption.Status{Code: preemption.Unschedulable}, true
+		}
+		return preemption.Status{Code: preemption.Unresolvable}, true
+	}
 }
 
 // dryRunOn returns the status of kube-scheduler's dry run of a node, within the policy if g is not nil.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	fwk "k8s.io/kube-scheduler/framework"
 )
 
@@ -22,6 +23,14 @@ var (
 // longestWithRoom is the longest back-off during which a preemptor stays nominated. A nomination
 // keeps lower pods from the node, and autoscalers from adding one.
 const longestWithRoom = 4 * time.Second
+
+// afterThrottling is the delay that a busy API server has asked for. It does not grow, and it is short
+// enough to keep the nomination: any other node would meet the same API server.
+func afterThrottling(err error) cause {
+	seconds, _ := apierrors.SuggestsClientDelay(err)
+	delay := min(max(time.Duration(seconds)*time.Second, afterFailure.first), longestWithRoom)
+	return cause{delay, delay}
+}
 
 // A backoff keeps a preemptor from evicting again too soon.
 type backoff struct {

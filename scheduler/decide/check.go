@@ -60,10 +60,10 @@ type check struct {
 	owner       *preemptor
 	guard       *guard // nil without a policy
 	want        *Decision
-	admitted    bool
 	agreement   Agreement
 	found       string
 	reservation *ledger.Reservation
+	round       *round // of the admitted victims
 }
 
 // SelectVictimsOnNode confirms the library's victims under a policy. Otherwise it compares
@@ -92,10 +92,12 @@ func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, p
 	case c.guard == nil:
 		c.reservation, _ = c.d.evictions.reserve(victims, false)
 	}
-	r := c.d.newRound(c.owner, victims, c.reservation)
-	r.node = c.want.Node
-	c.owner.begin(r)
-	c.agreement, c.admitted = Agreed, true
+	c.round = c.d.newRound(c.guard, c.owner, victims, c.reservation)
+	c.round.node = c.want.Node
+	if c.guard == nil { // kube-scheduler's executor carries it out
+		c.owner.begin(c.round)
+	}
+	c.agreement = Agreed
 	return victims, violations, status
 }
 

@@ -1,6 +1,11 @@
 package decide
 
 import (
+	"context"
+	"net/http/httptrace"
+	"sync"
+	"time"
+
 	"k8s.io/apimachinery/pkg/types"
 	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	policyv1 "k8s.io/client-go/kubernetes/typed/policy/v1"
@@ -34,4 +39,28 @@ func (c sendOnce) Delete() *rest.Request { return c.Interface.Delete().MaxRetrie
 
 func (c sendOnce) Patch(kind types.PatchType) *rest.Request {
 	return c.Interface.Patch(kind).MaxRetries(0)
+}
+
+// requestTime is a little more than the 34 seconds after which the API server gives a request up.
+const requestTime = 35 * time.Second
+
+// untilAnswered returns the context for one request that changes a victim. It ends with the round's
+// only while the request still waits in the client. Once the request has left, the API server may
+// charge the PDB whether or not anybody waits for the answer, and then it fails to delete the pod.
+func untilAnswered(round context.Context) (_ context.Context, release func()) {
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(round))
+	if round.Err() != nil {
+		cancel(context.Canceled)
+	}
+	detach := context.AfterFunc(round, func() { cancel(context.Canceled) })
+	leaves := sync.OnceFunc(func() {
+		detach()
+		deadline := time.AfterFunc(requestTime, func() { cancel(context.DeadlineExceeded) })
+		context.AfterFunc(ctx, func() { deadline.Stop() })
+	})
+	trace := &httptrace.ClientTrace{GetConn: func(string) { leaves() }}
+	return httptrace.WithClientTrace(ctx, trace), func() {
+		detach()
+		cancel(context.Canceled)
+	}
 }

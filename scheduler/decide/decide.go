@@ -24,7 +24,8 @@
 //
 //	attempt ─┬─ no victims help ─────────────► idle
 //	         ├─ victims are protected ───────► held
-//	         ├─ only by minRunTime ──────────► waiting
+//	         ├─ but it may keep its node ────► waiting
+//	         ├─ its victims are leaving ────────────────────────────► clearing
 //	         ├─ victims are admitted ────────► evicting ─┬─ done ────► clearing
 //	         │                                           └─ stopped ─┐
 //	         └─ another scheduler took the room ─────────────────────┴► backing off
@@ -33,20 +34,28 @@
 //	idle         none             none           the cluster changes
 //	held         none             none           the protection may have       as the protection
 //	                                             ended
-//	waiting      nominated        none           a run time is over            30 s, then again
-//	evicting     nominated        all victims'   all are evicted; at a         30 s + 0.1 s a victim
-//	                                             refusal or failure; when
-//	                                             it is no longer pending
+//	waiting      nominated        the evicted    the protection may have       30 s, then again
+//	                                             ended
+//	evicting     nominated        all victims'   all are evicted; at a         30 s + 0.1 s a victim,
+//	                                             refusal or failure; when      and the last request
+//	                                             evictions no longer help
 //	clearing     nominated        the evicted    the victims are gone          their grace period
 //	backing off  nominated for    the evicted    the delay is over             10 s; 5 min if the room
 //	             delays to 4 s                                                 was taken
 //
-// Four rules keep the states from blocking each other:
+// A round is the evictions of one decision. It is ordinary for a round to stop halfway, so the states
+// only say when to try again. What to do then, each attempt reads from the cluster:
 //
-//   - A waiting preemptor takes no room from one that has made it, nor from an equal that waits, and
-//     its nomination does not make it wait for the victims of others.
-//   - A preemptor that has become clearing is tried again at once, since the queue has dropped its
-//     events while it was evicting.
+//   - If the preemptor fits on its nominated node once the terminating victims are gone, it waits.
+//     If it does not, it decides on that node alone, and on all nodes only if that fails.
+//   - A round that has evicted anybody resets the back-off, so the preemptor stays nominated.
+//   - Rounds that share a victim take turns, and a request that has been sent is awaited.
+//   - The preemptor stays in the scheduling queue during its round, so it can take another node.
+//
+// Three more rules keep the states from blocking each other:
+//
+//   - A preemptor that waits for minRunTime takes no room from one that has made it, nor from an equal
+//     that waits.
 //   - However evicting stops, an atomic group that has lost a pod is finished, with a deadline of its
 //     own, unless the rest is protected.
 //   - A victim whose eviction admission has denied three times in a row is passed over, for 30 seconds,
@@ -64,6 +73,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	corelisters "k8s.io/client-go/listers/core/v1"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
@@ -106,6 +116,8 @@ type Decider struct {
 	preemptors preemptors
 	failures   failures
 	siblings   *siblings                 // nil without Enforce
+	nodes      corelisters.NodeLister    // nil without Enforce
+	ended      <-chan struct{}           // closed when the scheduler shuts down
 	unlabelled atomic.Pointer[time.Time] // when neverEvict last ceased to match a bound pod
 
 	warnOfRoles sync.Once

@@ -29,7 +29,7 @@ func (r *round) checked(ctx context.Context, victim *v1.Pod) (ledger.Outcome, er
 	if pod == nil {
 		return ledger.Evicted, nil
 	}
-	if r.d.handle.GetWaitingPod(pod.UID) != nil || r.d.handle.GetPodInPreBind(pod.UID) != nil {
+	if r.d.binding(pod) {
 		if err := r.checkRules(ctx, pod); err != nil {
 			r.stop(err)
 			return ledger.Stayed, err
@@ -87,13 +87,44 @@ func (r *round) remove(ctx context.Context, pod *v1.Pod, changed bool) error {
 		}
 		budgets = matching(live, pod)
 	}
-	// Only a charge that this round has caused is not paid again.
-	if len(budgets) == 1 && !(r.reservation.Admitted(pod) && budgets[0].Granted(pod)) {
-		if err := r.throughAPI(ctx, pod, budgets[0]); !errors.Is(err, errNotServed) {
+	if len(budgets) == 1 {
+		if evicted, err := r.askEvictionAPI(ctx, pod, budgets[0]); evicted || err != nil {
 			return err
 		}
 	}
 	return r.markAndDelete(ctx, pod, len(budgets) > 0)
+}
+
+// askEvictionAPI evicts a pod under one PDB. Where that API would do harm, it is only asked in a dry
+// run, so that admission is still heard. Without an error a pod that is not evicted may be deleted.
+func (r *round) askEvictionAPI(ctx context.Context, pod *v1.Pod, budget *ledger.Budget) (evicted bool, err error) {
+	if r.reservation.Admitted(pod) && budget.Granted(pod) { // admission has agreed a moment ago
+		return false, nil
+	}
+	// The API would charge the PDB a second time, or refuse because of the first charge.
+	paid := budget.GrantedTo(pod)
+	// For an unready pod the API ignores the version in the request, and so a label that has just come.
+	unversioned := r.d.policy.NeverEvict != nil && pod.Status.Phase != v1.PodPending && !podutil.IsPodReady(pod)
+	dryRun, options := paid || unversioned, onlyVersion(pod)
+	if dryRun {
+		options = onlyDryRun(pod)
+	}
+	err = r.postEviction(ctx, pod, options)
+	byBudget := apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause) // admission comes before that
+	switch {
+	case r.notServed(ctx, err), paid && byBudget:
+		return false, nil
+	case byBudget:
+		return false, r.refuse(ctx, heldByBudgets(budget), []*v1.Pod{pod})
+	case dryRun:
+		return false, err
+	case err == nil:
+		r.restoreCondition(ctx, pod)
+	case outdated(err):
+		// The conflict may also have been about the PDB. Then that does not list the pod, and Admit has no effect.
+		r.reservation.Admit(pod)
+	}
+	return err == nil, err
 }
 
 // cachedBudgets returns the PDBs over a pod that the informer has.
@@ -104,35 +135,32 @@ func (r *round) cachedBudgets(pod *v1.Pod) []*ledger.Budget {
 	return matching(r.d.evictions.ledger.Budgets(), pod)
 }
 
-var errNotServed = errors.New("the Eviction API cannot serve")
-
-func (r *round) throughAPI(ctx context.Context, pod *v1.Pod, budget *ledger.Budget) error {
-	err := r.d.client().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
+func (r *round) postEviction(ctx context.Context, pod *v1.Pod, options metav1.DeleteOptions) error {
+	ctx, release := untilAnswered(ctx)
+	defer release()
+	return r.d.client().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
-		DeleteOptions: new(onlyVersion(pod)),
+		DeleteOptions: &options,
 	})
-	switch {
-	case err == nil:
-		r.restoreCondition(ctx, pod)
+}
+
+// notServed reports whether the Eviction API has failed because it cannot serve this scheduler or pod.
+func (r *round) notServed(ctx context.Context, err error) bool {
 	// Only the text tells a missing permission from an admission webhook's no, which has to hold.
-	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), `cannot create resource "pods/eviction"`):
+	if apierrors.IsForbidden(err) && strings.Contains(err.Error(), `cannot create resource "pods/eviction"`) {
 		r.d.warnOfRoles.Do(func() {
 			klog.FromContext(ctx).Error(err, "Victims under PDBs are deleted instead of evicted, so a concurrent drain can break a PDB. Allow the scheduler to create pods/eviction")
 		})
-		return errNotServed
-	case apierrors.HasStatusCause(err, v1.NamespaceTerminatingCause):
-		return errNotServed
-	case apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause):
-		return r.refuse(ctx, heldByBudgets(budget), []*v1.Pod{pod})
-	case outdated(err):
-		r.reservation.Admit(pod)
+		return true
 	}
-	return err
+	return apierrors.HasStatusCause(err, v1.NamespaceTerminatingCause)
 }
 
 func (r *round) markAndDelete(ctx context.Context, pod *v1.Pod, underBudget bool) (err error) {
 	if !ledger.Preempted(pod) {
-		if pod, err = r.setCondition(ctx, pod, pod.ResourceVersion, v1.ConditionTrue); err != nil {
+		marking, release := untilAnswered(ctx)
+		defer release()
+		if pod, err = r.setCondition(marking, pod, pod.ResourceVersion, v1.ConditionTrue); err != nil {
 			return err
 		}
 	}
@@ -141,6 +169,8 @@ func (r *round) markAndDelete(ctx context.Context, pod *v1.Pod, underBudget bool
 			return err
 		}
 	}
+	ctx, release := untilAnswered(ctx)
+	defer release()
 	return r.d.client().Pods(pod.Namespace).Delete(ctx, pod.Name, onlyVersion(pod))
 }
 
@@ -164,7 +194,8 @@ func (r *round) afterFailure(ctx context.Context, pod *v1.Pod, cause error) ledg
 		r.restoreCondition(ctx, latest)
 		r.announce(ctx, latest)
 	}
-	if outcome == ledger.Stayed && errors.Is(cause, context.Canceled) { // the API server may still be at it
+	unanswered := errors.Is(cause, context.Canceled) || errors.Is(cause, context.DeadlineExceeded)
+	if outcome == ledger.Stayed && unanswered { // the API server may still be at it
 		return ledger.Unknown
 	}
 	return outcome

@@ -3,49 +3,72 @@ package decide
 import (
 	"context"
 	"sync"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/klog/v2"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
+	"k8s.io/kubernetes/pkg/scheduler/metrics"
 )
 
-// executor returns an executor that evicts nothing: it has the guard admit the candidate, and
-// prepares the round for carryOut. kube-scheduler's search tells only its executor the victims, and
-// the next decision has to see them, so this one is synchronous.
-func (g *guard) executor(p *preemptor) (*upstream.Executor, *round) {
-	features := g.d.features
+// handOver returns an executor that evicts nothing, but passes the candidate to take. It does so
+// only if a victim is still running.
+//
+// kube-scheduler's own executor would keep the preemptor out of the queue while the evictions run, so
+// that the preemptor would miss a node that is added meanwhile. This one is synchronous, because the
+// next decision has to see the victims.
+func (d *Decider) handOver(take func(upstream.Candidate, upstream.ExecutorPreemptor) error) *upstream.Executor {
+	features := d.features
 	features.EnableAsyncPreemption = false
-	executor := upstream.NewExecutor(g.d.handle, features)
-	r := g.d.newRound(p, nil, nil)
+	executor := upstream.NewExecutor(d.handle, features)
 	var once sync.Once
 	var err error
-	executor.PreemptPod = func(_ context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor, _ *v1.Pod, _ string) (bool, error) {
-		once.Do(func() {
-			r.victims = c.Victims().Pods
-			r.reservation, err = g.admit(r.victims)
-			r.prepare(g, c, preemptor)
-		})
+	executor.PreemptPod = func(_ context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor,
+		_ *v1.Pod, _ string) (bool, error) {
+		once.Do(func() { err = take(c, preemptor) })
 		return false, err
 	}
-	return executor, r
+	return executor
 }
 
-// carryOut evicts the victims that a guard's executor has admitted. Like kube-scheduler it does so
-// outside the scheduling cycle, unless asynchronous preemption is turned off.
+// executor returns the executor for kube-scheduler's search, which tells nobody else the victims. It has
+// the guard admit them, and prepares the round for carryOut.
+func (g *guard) executor(p *preemptor) (*upstream.Executor, *round) {
+	r := g.d.newRound(g, p, nil, nil)
+	return g.d.handOver(func(c upstream.Candidate, preemptor upstream.ExecutorPreemptor) (err error) {
+		r.victims, r.candidate, r.preemptor = c.Victims().Pods, c, preemptor
+		r.reservation, err = g.admit(r.victims)
+		return err
+	}), r
+}
+
+// carryOut evicts the victims that a guard has admitted. Like kube-scheduler it does so outside the
+// scheduling cycle, unless asynchronous preemption is turned off.
 func (r *round) carryOut(ctx context.Context) error {
 	if r.candidate == nil { // all victims are leaving already
 		return nil
 	}
+	r.open = r.openNodes()
 	r.running.Store(true)
 	r.owner.begin(r)
 	if !r.d.features.EnableAsyncPreemption {
 		_, err := r.run(ctx)
 		return err
 	}
-	go func() {
-		if inMemory, err := r.run(ctx); inMemory || err != nil { // as the executor does
-			r.d.handle.Activate(klog.FromContext(ctx), r.preemptor.Pods())
-		}
-	}()
+	go r.runInBackground(ctx)
 	return nil
+}
+
+// runInBackground records the metrics and activates the preemptor as kube-scheduler's executor does.
+func (r *round) runInBackground(ctx context.Context) {
+	started, result := time.Now(), metrics.GoroutineResultSuccess
+	inMemory, err := r.run(ctx)
+	if err != nil {
+		result = metrics.GoroutineResultError
+	}
+	metrics.PreemptionGoroutinesDuration.WithLabelValues(result).Observe(metrics.SinceInSeconds(started))
+	metrics.PreemptionGoroutinesExecutionTotal.WithLabelValues(result).Inc()
+	if inMemory || err != nil {
+		r.d.handle.Activate(klog.FromContext(ctx), r.preemptor.Pods())
+	}
 }

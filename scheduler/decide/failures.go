@@ -7,6 +7,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -21,6 +22,9 @@ var afterDenials = cause{30 * time.Second, 5 * time.Minute}
 func denied(err error) bool {
 	return strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
 }
+
+// throttled reports a 429 from the API server's flow control, which says nothing about the victim.
+func throttled(err error) bool { return apierrors.IsTooManyRequests(err) && !denied(err) }
 
 // failures are the victims whose last eviction has failed.
 type failures struct {
@@ -60,6 +64,18 @@ func (f *failures) has(victim *v1.Pod) bool {
 	defer f.mu.Unlock()
 	_, failed := f.byUID[victim.UID]
 	return failed
+}
+
+// anyDenied reports whether the last eviction of any victim was denied.
+func (f *failures) anyDenied() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, x := range f.byUID {
+		if x.denials > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // passedOver returns until when each of the victims is that are passed over now.

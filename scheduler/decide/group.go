@@ -16,24 +16,17 @@ import (
 )
 
 // PreemptGroup is kube-scheduler's preemption for a pod group within the policy's budgets,
-// MinRunTime and NeverEvict. Without these it calls plain.
+// MinRunTime and NeverEvict. Without a policy it calls plain.
 func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
 	plain fwk.PodGroupPostFilterPlugin) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
 	root, priority := groupSpec(group)
 	t := d.preemptors.of(root.UID, group.GetUnscheduledPods()...).turn()
-	if placement := t.groupWaitsOn(); placement != nil {
-		if backoff, _ := t.preemptor.backingOff(); backoff == nil {
-			t.end(phaseClearing, hold{})
-		}
-		return placement, groupStatus(fwk.NewStatus(fwk.Success, "waiting for the victims to terminate"))
-	}
-	d.checkRoom(ctx, t.preemptor, func(pods []*v1.Pod) bool { return d.groupFitsWithout(ctx, schedule, pods) })
-	if result, status := t.groupBackingOff(); status != nil {
+	if g := d.newGuard(root.Namespace, priority); g != nil && !d.policy.Shadow {
+		result, status := g.attemptGroup(ctx, t, unnominatedGroup{group}, schedule)
 		return result, groupStatus(status)
 	}
-	g := d.newGuard(root.Namespace, priority)
-	if !d.policy.Shadow && g != nil && (g.protects() || g.budgets != nil || len(g.passedOver) > 0) {
-		result, status := g.preemptGroup(ctx, t, group, schedule)
+	d.checkRoom(ctx, t.preemptor, func(pods []*v1.Pod) bool { return d.groupFitsWithout(ctx, schedule, pods) })
+	if result, status := t.groupBackingOff(progress{}); status != nil {
 		return result, groupStatus(status)
 	}
 	result, status := plain.PodGroupPostFilter(ctx, state, group, schedule)
@@ -56,11 +49,34 @@ func nodesOf(placement *fwk.PodGroupPostFilterResult) (nodes []string) {
 	return nodes
 }
 
-func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo,
+// attemptGroup has a group wait for its victims, back off, or preempt.
+func (g *guard) attemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo,
 	schedule fwk.PodGroupSchedulingFunc) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	if t.phase == phaseWaiting {
-		group = waitingGroup{group}
+	if t.evicting() {
+		return t.round.placement, t.awaitVictims()
 	}
+	fitsWithout := func(pods []*v1.Pod) bool { return g.d.groupFitsWithout(ctx, schedule, pods) }
+	nominations := t.nominations()
+	soFar := g.progressOn(t, nodesOf(nominations)...)
+	if soFar.evicted && fitsWithout(soFar.leaving) {
+		return nominations, t.awaitVictims()
+	}
+	g.d.checkRoom(ctx, t.preemptor, fitsWithout)
+	if result, status := t.groupBackingOff(soFar); status != nil {
+		return result, status
+	}
+	return g.preemptGroup(ctx, t, group, schedule, soFar)
+}
+
+func (t turn) awaitVictims() *fwk.Status {
+	if backoff, _ := t.preemptor.backingOff(); backoff == nil {
+		t.end(phaseClearing, hold{})
+	}
+	return fwk.NewStatus(fwk.Success, "waiting for the victims to terminate")
+}
+
+func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo,
+	schedule fwk.PodGroupSchedulingFunc, soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
 	r, status := g.planGroup(ctx, t.preemptor, group, schedule)
 	if status.IsSuccess() {
 		if err := r.carryOut(ctx); err != nil {
@@ -69,14 +85,16 @@ func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo
 	}
 	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
 	if status.IsSuccess() {
-		if r.candidate != nil { // otherwise the group only waits for earlier victims
-			g.d.madeRoom(t.preemptor, nodesOf(r.placement)...)
-		}
-		t.end(phaseClearing, hold{})
+		g.nominateGroup(ctx, t, r)
 		return r.placement, status
 	}
-	if result, backoff := t.groupBackingOff(); backoff != nil {
+	if result, backoff := t.groupBackingOff(soFar); backoff != nil {
 		return result, backoff
+	}
+	if status.IsRejected() && soFar.begun() && g.held.rules.Has(RuleBudgets) {
+		g.held.endBy(g.now.Add(recheck))
+		g.d.holdBack(ctx, t, g.held, true) // the victims' replacements would undo the evictions so far
+		return t.nominations(), fwk.NewStatus(fwk.Success, status.Message())
 	}
 	if !status.IsRejected() {
 		g.d.holdBack(ctx, t, g.held, false)
@@ -91,10 +109,28 @@ func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo
 	return placement, fwk.NewStatus(fwk.Success, young.Error())
 }
 
+// nominateGroup takes a group that has found a placement to its next phase.
+func (g *guard) nominateGroup(ctx context.Context, t turn, r *round) {
+	nodes := nodesOf(r.placement)
+	switch {
+	case r.candidate != nil:
+		g.d.madeRoom(t.preemptor, nodes...)
+		t.end(phaseClearing, hold{})
+	case g.progressOn(t, nodes...).evicted:
+		t.end(phaseClearing, hold{})
+	default: // as in awaitsOthers, the end of a protection may give it other victims
+		if victims, err := g.potentialVictims(ctx); err == nil {
+			g.noteEnding(g.classify(victims))
+		}
+		g.held.endBy(g.now.Add(recheck))
+		g.d.holdBack(ctx, t, g.held, true)
+	}
+}
+
 // groupBackingOff returns the answer for a group that backs off. Otherwise the status is nil.
-func (t turn) groupBackingOff() (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+func (t turn) groupBackingOff(soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
 	status, keepsRoom := t.preemptor.backingOff()
-	if status == nil || keepsRoom {
+	if status == nil || keepsRoom || soFar.begun() {
 		return nil, status
 	}
 	return t.giveUpRoom(status)
@@ -113,7 +149,7 @@ func withoutNominations(pods []*v1.Pod) *fwk.PodGroupPostFilterResult {
 	cleared := map[types.NamespacedName]*fwk.NominatingInfo{}
 	for _, pod := range pods {
 		if pod.Status.NominatedNodeName != "" {
-			cleared[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}] = &fwk.NominatingInfo{NominatingMode: fwk.ModeOverride}
+			cleared[nameOf(pod)] = &fwk.NominatingInfo{NominatingMode: fwk.ModeOverride}
 		}
 	}
 	return &fwk.PodGroupPostFilterResult{NominatingInfos: cleared}
@@ -144,8 +180,7 @@ func (g *guard) planGroup(ctx context.Context, p *preemptor, group fwk.PodGroupI
 	if refusal == nil {
 		return plan, status
 	}
-	_, priority := groupSpec(group)
-	victims, err := g.potentialVictims(ctx, priority)
+	victims, err := g.potentialVictims(ctx)
 	if err != nil {
 		return nil, fwk.AsStatus(err)
 	}
@@ -171,9 +206,7 @@ func (g *guard) planGroup(ctx context.Context, p *preemptor, group fwk.PodGroupI
 		}
 	}
 	// Other victims than the refused ones may become available first.
-	g.note(protection.holds[RuleBudgets])
-	g.note(protection.holds[RuleMinRunTime])
-	g.note(protection.holds[RuleBackoff])
+	g.noteEnding(protection)
 	return nil, fwk.NewStatus(fwk.Unschedulable, refusal.Error())
 }
 
@@ -194,8 +227,8 @@ func (g *guard) tryGroup(ctx context.Context, p *preemptor, group fwk.PodGroupIn
 	return r, status
 }
 
-// potentialVictims returns the pods of each victim below a priority, the least important first.
-func (g *guard) potentialVictims(ctx context.Context, priority int32) ([][]*v1.Pod, error) {
+// potentialVictims returns the pods of each victim below the preemptor, the least important first.
+func (g *guard) potentialVictims(ctx context.Context) ([][]*v1.Pod, error) {
 	nodes, err := g.d.handle.MutableSnapshotSharedLister().NodeInfos().List()
 	if err != nil {
 		return nil, err
@@ -208,7 +241,7 @@ func (g *guard) potentialVictims(ctx context.Context, priority int32) ([][]*v1.P
 			return nil, err
 		}
 		for _, v := range here {
-			if v.Priority() < priority && !seen.Has(v.Pods()[0].GetPod().UID) {
+			if v.Priority() < g.priority && !seen.Has(v.Pods()[0].GetPod().UID) {
 				victims = append(victims, v)
 				for _, p := range v.Pods() {
 					seen.Insert(p.GetPod().UID)

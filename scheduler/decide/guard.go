@@ -21,6 +21,7 @@ import (
 type guard struct {
 	d              *Decider
 	namespace      string // the preemptor's
+	priority       int32  // the preemptor's
 	now            time.Time
 	ignoresRunTime bool
 	budgetPolicy   preemption.BudgetPolicy
@@ -39,7 +40,8 @@ type guard struct {
 // newGuard returns the guard for a preemptor, or nil if there is no policy.
 func (d *Decider) newGuard(namespace string, priority int32) *guard {
 	p := &d.policy
-	g := &guard{d: d, namespace: namespace, now: time.Now(), budgetPolicy: p.BudgetsFor(priority), runTimeEnds: map[string]time.Time{}}
+	g := &guard{d: d, namespace: namespace, priority: priority, now: time.Now(), budgetPolicy: p.BudgetsFor(priority),
+		runTimeEnds: map[string]time.Time{}}
 	if p.Accept != nil {
 		g.accept = p.Accept()
 	}
@@ -57,8 +59,9 @@ func (d *Decider) newGuard(namespace string, priority int32) *guard {
 
 // again returns a guard for another search of the same cluster, with nothing noted.
 func (g *guard) again() *guard {
-	return &guard{d: g.d, namespace: g.namespace, now: g.now, budgetPolicy: g.budgetPolicy, budgets: g.budgets,
-		accept: g.accept, orders: g.orders, passedOver: g.passedOver, runTimeEnds: map[string]time.Time{}}
+	return &guard{d: g.d, namespace: g.namespace, priority: g.priority, now: g.now, budgetPolicy: g.budgetPolicy,
+		budgets: g.budgets, accept: g.accept, orders: g.orders, passedOver: g.passedOver,
+		runTimeEnds: map[string]time.Time{}}
 }
 
 // configure applies the policy, if there is one, to the library's evaluator. The map that it
@@ -113,6 +116,13 @@ func (g *guard) note(h hold) (reasons []string) {
 	}
 	maps.Copy(g.held.watched, h.watched)
 	return g.reasons(h)
+}
+
+// noteEnding records the protections that can end without a change of a label.
+func (g *guard) noteEnding(p *protection) {
+	for _, rule := range []Rule{RuleBudgets, RuleMinRunTime, RuleBackoff} {
+		g.note(p.holds[rule])
+	}
 }
 
 // noteOn is note for the rule that is in the way on a node.

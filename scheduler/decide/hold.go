@@ -101,7 +101,7 @@ func (d *Decider) describe(h hold) string {
 func (d *Decider) holdBack(ctx context.Context, t turn, h hold, nominated bool) {
 	switch {
 	case len(h.rules) == 0:
-		t.end(phaseIdle, hold{})
+		t.end(phaseIdle, h)
 		return
 	case nominated:
 		t.end(phaseWaiting, h)

@@ -15,7 +15,7 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 )
 
-// maxWaitNodes bounds the dry runs of nodeToWaitOn, at the size of kube-scheduler's smallest sample.
+// maxWaitNodes bounds the dry runs for a pod that waits, at the size of kube-scheduler's smallest sample.
 const maxWaitNodes = 100
 
 // recheck is how long a pod keeps room without being decided again. Another protection may begin
@@ -50,6 +50,7 @@ func (a *attempt) nodeToWaitOn() string {
 			break
 		}
 	}
+	a.guard.watch(later)
 	return ""
 }
 
@@ -60,14 +61,16 @@ func (g *guard) placementToWaitOn(ctx context.Context, t turn, group fwk.PodGrou
 	if !g.held.rules.Has(RuleMinRunTime) {
 		return nil
 	}
-	plan, status := g.withoutRunTimes().planGroup(ctx, t.preemptor, group, schedule)
+	later := g.withoutRunTimes()
+	plan, status := later.planGroup(ctx, t.preemptor, group, schedule)
 	if !status.IsSuccess() {
+		g.watch(later)
 		return nil
 	}
 	plan.cancel()
 	w := g.newWaiter(t)
 	for _, pod := range t.pods {
-		to := plan.placement.NominatingInfos[types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}]
+		to := plan.placement.NominatingInfos[nameOf(pod)]
 		if to == nil {
 			continue
 		}
@@ -86,6 +89,13 @@ func (g *guard) withoutRunTimes() *guard {
 	return later
 }
 
+// watch has the preemptor tried again when what stood in the way of a later guard has ended. From then
+// on only minRunTime may be in the way, and the preemptor can keep its room.
+func (g *guard) watch(later *guard) {
+	maps.Copy(g.held.watched, later.held.watched)
+	g.held.endBy(later.held.until)
+}
+
 // A waiter is a preemptor that looks for nodes to wait on.
 type waiter struct {
 	g       *guard
@@ -96,7 +106,8 @@ type waiter struct {
 
 func (g *guard) newWaiter(t turn) waiter {
 	w := waiter{g, sets.New(uidsOf(t.pods)...), sets.New[string](), sync.OnceValue(g.d.siblings.waiters)}
-	if t.phase == phaseWaiting {
+	// Only the nomination survives a change of leader, so one that is found at the start is kept.
+	if t.phase == phaseWaiting || t.first {
 		for _, pod := range t.pods {
 			w.kept.Insert(pod.Status.NominatedNodeName)
 		}
@@ -130,22 +141,4 @@ func (w waiter) keepRoom() {
 func (w waiter) waitBehind(nominee *v1.Pod) {
 	w.g.held.behind = cmp.Or(w.g.held.behind, nominee)
 	w.g.held.endBy(w.g.now.Add(recheck))
-}
-
-// withoutNomination hides the nomination of a pod that only waits. With it the pod would count as
-// clearing the node whenever another's victim terminates there.
-func withoutNomination(pod *v1.Pod) *v1.Pod {
-	hidden := *pod
-	hidden.Status.NominatedNodeName = ""
-	return &hidden
-}
-
-// waitingGroup is withoutNomination for a pod group.
-type waitingGroup struct{ fwk.PodGroupInfo }
-
-func (g waitingGroup) GetUnscheduledPods() (pods []*v1.Pod) {
-	for _, pod := range g.PodGroupInfo.GetUnscheduledPods() {
-		pods = append(pods, withoutNomination(pod))
-	}
-	return pods
 }

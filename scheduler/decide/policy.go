@@ -126,7 +126,8 @@ func (r Rule) String() string {
 // Under respected budgets, MinRunTime or NeverEvict the Decider makes the API calls of an eviction
 // itself, in the place of the executor's PreemptPod.
 func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
-	d.policy = policy
+	d.policy, d.ended = policy, ctx.Done()
+	d.nodes = d.handle.SharedInformerFactory().Core().V1().Nodes().Lister()
 	d.preemptors.byUID, d.failures.byUID = map[types.UID]*preemptor{}, map[types.UID]failure{}
 	d.join(ctx)
 	d.attach(ledger.For(ctx, d.handle.SharedInformerFactory()))

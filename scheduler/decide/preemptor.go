@@ -86,12 +86,13 @@ type turn struct {
 	phase     phase
 	round     *round
 	pods      []*v1.Pod
+	first     bool // this process has not decided about it yet
 }
 
 func (p *preemptor) turn() turn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return turn{p, time.Now(), p.phase, p.round, p.pods}
+	return turn{p, time.Now(), p.phase, p.round, p.pods, p.round == nil && p.decided.IsZero()}
 }
 
 // end enters the phase that the attempt has led to. A round that is under way, or that the attempt

@@ -25,6 +25,8 @@ const (
 	EvictionDone    EvictionResult = "evicted"
 	EvictionRefused EvictionResult = "refused" // the victim has become protected since the decision
 	EvictionFailed  EvictionResult = "failed"  // a request failed
+	// EvictionThrottled says that the API server was busy and asked for the request to be repeated later.
+	EvictionThrottled EvictionResult = "throttled"
 )
 
 func (r Reports) oldestHeldBack(age time.Duration) {

@@ -29,7 +29,8 @@ func (d *Decider) retry(ctx context.Context) {
 		c := &checkup{Decider: d, now: time.Now(), budgets: sync.OnceValue(d.evictions.ledger.Budgets),
 			relaxed: map[*ledger.Budget]bool{}, due: map[string]*v1.Pod{}}
 		d.preemptors.sweep(c.visit)
-		d.failures.prune(func(victim *v1.Pod) bool { return d.latest(victim) != nil })
+		d.failures.prune(d.exists)
+		d.siblings.requests.prune(d.exists)
 		if len(c.due) > 0 {
 			d.handle.Activate(klog.FromContext(ctx), c.due)
 		}
@@ -82,16 +83,15 @@ func (c *checkup) over(uid types.UID, p *preemptor) bool {
 		// The snapshot of an attempt may be a little older than the informer.
 		unlabelled := c.unlabelled.Load()
 		return c.lifted(p.hold) || unlabelled != nil && p.decided.Before(unlabelled.Add(patience))
-	case phaseBackingOff:
+	case phaseIdle, phaseBackingOff:
 		return c.lifted(p.hold)
 	case phaseClearing:
 		if r == nil || c.evictions.running(uid, r) {
 			return false
 		}
-		// The queue drops a pod's events while its evictions run in the background. Without a policy
-		// only the loss of the last victim's deletion is made up for, since no event follows that.
-		return r.underPolicy.Load() && c.features.EnableAsyncPreemption ||
-			!slices.ContainsFunc(r.victims, func(victim *v1.Pod) bool { return c.latest(victim) != nil })
+		// Under a policy the attempts during the round have only waited, whatever had changed. Without one
+		// the queue has dropped the pod's events, and no other follows the last victim's deletion.
+		return r.guard != nil && c.features.EnableAsyncPreemption || !slices.ContainsFunc(r.victims, c.exists)
 	}
 	return false
 }
@@ -130,6 +130,8 @@ func (d *Decider) latest(pod *v1.Pod) *v1.Pod {
 	}
 	return latest
 }
+
+func (d *Decider) exists(pod *v1.Pod) bool { return d.latest(pod) != nil }
 
 // pending reports whether a pod still waits for a node, or for its resize if it had a node.
 func (d *Decider) pending(pod *v1.Pod) bool {

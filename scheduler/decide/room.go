@@ -54,8 +54,8 @@ func (d *Decider) madeRoom(p *preemptor, nodes ...string) {
 // checkRoom starts a back-off if other schedulers have taken the room that the preemptor made: it
 // would fit without their new pods.
 func (d *Decider) checkRoom(ctx context.Context, p *preemptor, fitsWithout func([]*v1.Pod) bool) {
-	takers := d.newcomers(p)
-	if len(takers) == 0 || !fitsWithout(takers) {
+	takers, victimsLeaving := d.newcomers(p)
+	if len(takers) == 0 || victimsLeaving || !fitsWithout(takers) {
 		return
 	}
 	d.policy.Reports.roomTaken()
@@ -65,9 +65,9 @@ func (d *Decider) checkRoom(ctx context.Context, p *preemptor, fitsWithout func(
 		taker.Spec.SchedulerName, taker.Spec.NodeName))
 }
 
-// newcomers returns the pods that have ignored the preemptor's nominations, once its victims are gone.
-// One of the same or a higher priority would have got the room from any scheduler.
-func (d *Decider) newcomers(p *preemptor) (pods []*v1.Pod) {
+// newcomers returns the pods that have ignored the preemptor's nominations, and whether its victims
+// are still there. A pod of the same or a higher priority would have got the room from any scheduler.
+func (d *Decider) newcomers(p *preemptor) (pods []*v1.Pod, victimsLeaving bool) {
 	p.mu.Lock()
 	made, own := p.room, p.pods
 	p.mu.Unlock()
@@ -76,9 +76,7 @@ func (d *Decider) newcomers(p *preemptor) (pods []*v1.Pod) {
 		if err != nil {
 			continue
 		}
-		if made.victimsLeaving(node) {
-			return nil
-		}
+		victimsLeaving = victimsLeaving || made.victimsLeaving(node)
 		for _, info := range node.GetPods() {
 			other := info.GetPod()
 			ours := other.Spec.SchedulerName == own[0].Spec.SchedulerName || d.siblings.serve(other.Spec.SchedulerName)
@@ -87,7 +85,7 @@ func (d *Decider) newcomers(p *preemptor) (pods []*v1.Pod) {
 			}
 		}
 	}
-	return pods
+	return pods, victimsLeaving
 }
 
 // fitsWithout reports whether the pod would be feasible without these pods, which are on one node.

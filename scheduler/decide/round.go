@@ -3,7 +3,6 @@ package decide
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,15 +24,15 @@ const (
 )
 
 var (
-	errDone      = errors.New("the evictions are done")
-	errDeadline  = errors.New("the evictions have taken too long")
-	errAbandoned = errors.New("the preemptor is no longer pending")
+	errDone     = errors.New("the evictions are done")
+	errDeadline = errors.New("the evictions have taken too long")
 )
 
 // A round carries out one decision. Under a policy that protects pods it makes the requests itself,
 // and checks each victim's protection again.
 type round struct {
 	d           *Decider
+	guard       *guard     // nil: as kube-scheduler, without a deadline or a back-off
 	owner       *preemptor // nil for the rest of an atomic group, which is evicted for nobody
 	victims     []*v1.Pod
 	reservation *ledger.Reservation // nil if no profile tracks budgets
@@ -42,11 +41,10 @@ type round struct {
 	stopped     context.Context               // ends with the evictions, and its cause says why
 	stop        context.CancelCauseFunc
 	running     atomic.Bool
-	underPolicy atomic.Bool // it has a guard
 
 	// These are set before it runs.
-	guard     *guard      // nil: as kube-scheduler, without a deadline or a back-off
-	shadow    *comparison // nil unless the policy is a shadow
+	open      map[*v1.Pod]string // see openNodes
+	shadow    *comparison        // nil unless the policy is a shadow
 	candidate upstream.Candidate
 	preemptor upstream.ExecutorPreemptor
 
@@ -58,15 +56,10 @@ type round struct {
 	passedOver atomic.Bool     // a victim has been denied once too often
 }
 
-func (d *Decider) newRound(owner *preemptor, victims []*v1.Pod, reservation *ledger.Reservation) *round {
-	r := &round{d: d, owner: owner, victims: victims, reservation: reservation}
+func (d *Decider) newRound(g *guard, owner *preemptor, victims []*v1.Pod, reservation *ledger.Reservation) *round {
+	r := &round{d: d, guard: g, owner: owner, victims: victims, reservation: reservation}
 	r.stopped, r.stop = context.WithCancelCause(context.Background())
 	return r
-}
-
-func (r *round) prepare(g *guard, c upstream.Candidate, preemptor upstream.ExecutorPreemptor) {
-	r.guard, r.candidate, r.preemptor = g, c, preemptor
-	r.underPolicy.Store(g != nil)
 }
 
 // run carries out the round, once. It returns what the executor's PreemptPod would.
@@ -83,16 +76,9 @@ func (r *round) run(ctx context.Context) (inMemory bool, err error) {
 	return r.inMemory.Load(), r.err
 }
 
-// abandon stops the evictions for a preemptor that is gone, if there is a policy.
-func (r *round) abandon() {
-	if r.underPolicy.Load() {
-		r.stop(errAbandoned)
-	}
-}
-
 // evictAll evicts the victims until the round stops.
 func (r *round) evictAll(ctx context.Context) {
-	// Requests that still wait, in the client or for a webhook, are dropped when the round stops.
+	// Requests that still wait in the client are dropped when the round stops.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(r.stopped, cancel)()
@@ -105,6 +91,7 @@ func (r *round) evictAll(ctx context.Context) {
 		r.stop(err)
 		return
 	}
+	r.askAdmission(ctx, victims)
 	for _, step := range r.steps(victims) {
 		r.d.handle.Parallelizer().Until(ctx, len(step), func(i int) { r.evict(ctx, step[i]) }, r.d.evaluator.PluginName)
 	}
@@ -138,8 +125,8 @@ func matching(budgets *ledger.Budgets, pod *v1.Pod) []*ledger.Budget {
 
 // evict evicts a victim unless the round has stopped, and records what became of it.
 func (r *round) evict(ctx context.Context, victim *v1.Pod) {
-	if r.owner != nil && !slices.ContainsFunc(slices.Collect(maps.Values(r.preemptor.Pods())), r.d.pending) {
-		r.abandon()
+	if err := r.useless(); err != nil {
+		r.stop(err)
 	}
 	if r.stopped.Err() != nil {
 		return
@@ -150,11 +137,7 @@ func (r *round) evict(ctx context.Context, victim *v1.Pod) {
 			return
 		}
 	}
-	evict := r.asUpstream
-	if r.guard.protects() {
-		evict = r.checked
-	}
-	outcome, err := evict(ctx, victim)
+	outcome, err := r.request(ctx, victim)
 	if r.reservation != nil {
 		r.reservation.Finish(victim, outcome)
 	}
@@ -165,30 +148,38 @@ func (r *round) evict(ctx context.Context, victim *v1.Pod) {
 		r.evicted.Store(victim.UID, true)
 		r.inMemory.Store(true)
 	case r.guard != nil && r.failedAt(err):
-		passedOver := r.d.failures.note(victim, err)
-		r.passedOver.CompareAndSwap(false, passedOver)
+		r.noteFailure(victim, err)
 	}
 }
 
-// failedAt reports whether an error is the victim's own: no protection, and not another victim's
-// failure or the preemptor's deletion, which cancel requests.
+// request makes the requests that evict a victim.
+func (r *round) request(ctx context.Context, victim *v1.Pod) (ledger.Outcome, error) {
+	switch {
+	case r.guard == nil:
+		return r.asUpstream(ctx, victim)
+	case r.guard.protects():
+		return r.d.siblings.requests.once(ctx, victim, r.checked)
+	}
+	return r.d.siblings.requests.once(ctx, victim, r.asUpstream)
+}
+
+// failedAt reports whether an error is the victim's own. A protection and a busy API server are not.
+// Nor are another victim's failure and the preemptor's deletion, which cancel requests.
 func (r *round) failedAt(err error) bool {
-	_, refused := errors.AsType[*lateRefusal](err)
-	return !refused && (!errors.Is(err, context.Canceled) || errors.Is(context.Cause(r.stopped), errDeadline))
+	if _, refused := errors.AsType[*lateRefusal](err); refused || throttled(err) {
+		return false
+	}
+	return !errors.Is(err, context.Canceled) || errors.Is(context.Cause(r.stopped), errDeadline)
+}
+
+func (r *round) noteFailure(victim *v1.Pod, err error) {
+	passedOver := r.d.failures.note(victim, err)
+	r.passedOver.CompareAndSwap(false, passedOver)
 }
 
 func (r *round) lost(victim *v1.Pod) bool {
 	_, evicted := r.evicted.Load(victim.UID)
 	return evicted
-}
-
-// evicts reports whether the round has evicted a pod, or is about to.
-func (r *round) evicts(p fwk.PodInfo) bool {
-	pod := p.GetPod()
-	if r.reservation != nil {
-		return r.reservation.Evicts(pod.UID)
-	}
-	return r.lost(pod) || r.stopped.Err() == nil && slices.Contains(uidsOf(r.victims), pod.UID)
 }
 
 // asUpstream is the executor's own eviction.
@@ -233,35 +224,50 @@ func (r *round) cancel() {
 	}
 }
 
-// end reports the round and takes its preemptor to the next phase. After a failure the executor sends
-// that straight back to a decision on the same cached objects, so under a policy it has to back off.
+// end reports the round and takes its preemptor to the next phase.
 func (r *round) end(ctx context.Context) {
 	if r.shadow != nil {
 		r.reportShadow(ctx)
 	}
-	cause := context.Cause(r.stopped)
-	if errors.Is(cause, errDone) || errors.Is(cause, errAbandoned) {
+	stop := context.Cause(r.stopped)
+	if errors.Is(stop, errDone) || errors.Is(stop, errAbandoned) {
 		if r.owner != nil {
 			r.owner.evicted(r)
 		}
 		return
 	}
-	r.err = cause
-	result, reason := EvictionFailed, "an eviction failed."
-	if late, ok := errors.AsType[*lateRefusal](cause); ok {
-		result, reason = EvictionRefused, "an eviction was refused: "+late.Error()
+	r.err = stop
+	result, delay, reason := r.explain(stop)
+	if result != "" {
+		r.d.policy.Reports.eviction(result)
 	}
-	r.d.policy.Reports.eviction(result)
 	logger := klog.FromContext(ctx).WithValues("preemptor", klog.KObj(r.preemptor), "node", r.candidate.Name(),
-		"result", result, "reason", cause)
+		"result", result, "reason", stop)
 	switch {
 	case r.owner == nil:
 		logger.Info("The rest of a pod group stays", "victims", klog.KObjSlice(r.victims))
 	case r.guard != nil:
-		if r.passedOver.Load() { // the next decision is another one
+		// At once the preemptor would decide on the same cached objects, so it backs off. The delay grows
+		// only if nothing has changed: a long one costs the nomination, and replacements refill the node.
+		if r.passedOver.Load() || slices.ContainsFunc(r.victims, r.lost) {
 			r.owner.startOver(afterFailure)
 		}
-		r.owner.backOff(afterFailure, reason)
+		r.owner.backOff(delay, reason)
 		logger.Info("The preemptor backs off")
 	}
+}
+
+// explain says what a stop means: the result of the last eviction if that caused it, how long the
+// preemptor backs off, and the reason for its event.
+func (r *round) explain(stop error) (_ EvictionResult, delay cause, reason string) {
+	late, refused := errors.AsType[*lateRefusal](stop)
+	switch {
+	case refused:
+		return EvictionRefused, afterFailure, "an eviction was refused: " + late.Error()
+	case errors.Is(stop, errClosed):
+		return "", afterFailure, "its node has been cordoned or tainted."
+	case r.guard != nil && throttled(stop):
+		return EvictionThrottled, afterThrottling(stop), "the API server is busy."
+	}
+	return EvictionFailed, afterFailure, "an eviction failed."
 }

@@ -8,10 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// siblings are the Deciders of one scheduler's profiles, which share its nominations. Nil has none.
+// siblings are the Deciders of one scheduler's profiles, which share its nominations and victims.
+// Nil has none.
 type siblings struct {
 	mu        sync.Mutex
 	byProfile map[string]*Decider
+	requests  requests
 }
 
 var schedulers sync.Map // informers.SharedInformerFactory to *siblings
@@ -19,7 +21,8 @@ var schedulers sync.Map // informers.SharedInformerFactory to *siblings
 // join adds the Decider to those of its scheduler, for as long as the context lasts.
 func (d *Decider) join(ctx context.Context) {
 	factory := d.handle.SharedInformerFactory()
-	s, _ := schedulers.LoadOrStore(factory, &siblings{byProfile: map[string]*Decider{}})
+	first := &siblings{byProfile: map[string]*Decider{}, requests: requests{byVictim: map[types.UID]*request{}}}
+	s, _ := schedulers.LoadOrStore(factory, first)
 	context.AfterFunc(ctx, func() { schedulers.Delete(factory) })
 	d.siblings = s.(*siblings)
 	d.siblings.mu.Lock()

@@ -49,7 +49,7 @@ var (
 	}, []string{"profile"})
 	evictions = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "evictions_total", StabilityLevel: metrics.ALPHA,
-		Help: "Evictions by result: evicted, refused (the victim has become protected since the decision) or failed. A refusal or failure ends the evictions of its decision.",
+		Help: "Evictions by result: evicted, refused (the victim has become protected since the decision), throttled (the API server was busy) or failed. Any result but the first ends the evictions of its decision.",
 	}, []string{"profile", "result"})
 	roomTaken = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "room_taken_total", StabilityLevel: metrics.ALPHA,
@@ -92,7 +92,9 @@ func newObserver(profile string) observer {
 	for rule := decide.RuleBudgets; rule <= decide.RuleNeverEvict; rule++ {
 		shadowSpared.WithLabelValues(profile, rule.String())
 	}
-	for _, result := range []decide.EvictionResult{decide.EvictionDone, decide.EvictionRefused, decide.EvictionFailed} {
+	for _, result := range []decide.EvictionResult{
+		decide.EvictionDone, decide.EvictionRefused, decide.EvictionFailed, decide.EvictionThrottled,
+	} {
 		evictions.WithLabelValues(profile, string(result))
 	}
 	for _, result := range []decide.ShadowResult{decide.ShadowSame, decide.ShadowOtherVictims, decide.ShadowHeldBack, decide.ShadowUnknown} {

@@ -45,6 +45,7 @@ func newPolicyBench(t *testing.T, s setup) *policyBench {
 		b.fatal(b.client.Tracker().Add(p))
 	}
 	b.answerEvictions(nil)
+	b.answerDryRuns(func(string) error { return nil }) // the fake would carry a deletion out
 	b.client.PrependReactor("list", "poddisruptionbudgets", func(clienttesting.Action) (bool, runtime.Object, error) {
 		list := &policyv1.PodDisruptionBudgetList{}
 		for _, pdb := range b.pdbs.List() {
@@ -55,15 +56,34 @@ func newPolicyBench(t *testing.T, s setup) *policyBench {
 	return b
 }
 
-// removed returns the pod that a request deletes or evicts, or "".
-func removed(action clienttesting.Action) string {
+// removal returns the pod that a request deletes or evicts, or "", and whether it is a dry run.
+func removal(action clienttesting.Action) (name string, dryRun bool) {
 	switch {
 	case action.GetVerb() == "delete":
-		return action.(clienttesting.DeleteAction).GetName()
+		deletion := action.(clienttesting.DeleteAction)
+		return deletion.GetName(), len(deletion.GetDeleteOptions().DryRun) > 0
 	case action.GetSubresource() == "eviction":
-		return action.(clienttesting.CreateAction).GetObject().(*policyv1.Eviction).Name
+		eviction := action.(clienttesting.CreateAction).GetObject().(*policyv1.Eviction)
+		return eviction.Name, len(eviction.DeleteOptions.DryRun) > 0
+	}
+	return "", false
+}
+
+// removed returns the pod that a request really deletes or evicts, or "".
+func removed(action clienttesting.Action) string {
+	if name, dryRun := removal(action); !dryRun {
+		return name
 	}
 	return ""
+}
+
+func (b *policyBench) answerDryRuns(answer func(pod string) error) {
+	b.client.PrependReactor("*", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
+		if name, dryRun := removal(action); dryRun {
+			return true, nil, answer(name)
+		}
+		return false, nil, nil
+	})
 }
 
 // deleted returns the pods whose deletion or eviction was requested since the last call.
@@ -592,4 +612,22 @@ func TestRandomPolicies(t *testing.T) {
 	if evictions < 100 || held < 50 {
 		t.Errorf("too few of a kind: %d evictions, %d held back", evictions, held)
 	}
+}
+
+// The PDB allows one of the two replicas that the preemptor needs.
+func TestAllReplicasOnOneNode(t *testing.T) {
+	s := guarded()
+	s.nodes, s.budgets[0] = s.nodes[:1], pdb("web", 2, 1)
+	s.pods = []*v1.Pod{ready(pod("web-1", "n1", 10, 1000, 1), "web"), ready(pod("web-2", "n1", 10, 1000, 2), "web")}
+	for _, p := range s.pods {
+		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web", Controller: new(true)}}
+	}
+	newPolicyBench(t, s).wantHeld(urgent("a"), decide.RuleBudgets, byWeb)
+
+	s.args.ViolateBudgetsFromPriority = new(int32(100))
+	newPolicyBench(t, s).wantEvicts(urgent("a"), "n1", "web-1", "web-2")
+
+	b := newPolicyBench(t, s)
+	b.plugin.Accept = preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 1 })
+	b.wantHeld(urgent("a"), decide.RuleAccept, "more than 1 of ReplicaSet/web")
 }

@@ -244,3 +244,33 @@ func TestWaiterDoesNotWaitForAnothersVictim(t *testing.T) {
 		}
 	})
 }
+
+// At first the PDB is in the way too, so the pod may not keep the room.
+func TestWaiterIsNominatedWhenThePDBRecovers(t *testing.T) {
+	eachPreemptor(t, guarded, func(t *testing.T, s setup, path string) {
+		s.args.MinRunTime, s.nodes, s.pods = "1h", s.nodes[:1], s.pods[:1]
+		s.pods[0].Status.StartTime.Time, s.budgets[0] = time.Now(), pdb("web", 1, 0)
+		b, a := newPolicyBench(t, s), urgent("a")
+		if got := b.waitsOn(path, a); got != "" {
+			t.Fatalf("nominated to %s", got)
+		}
+		b.fatal(b.pdbs.Update(pdb("web", 1, 1)))
+		b.wantActivated("a")
+		if got := b.waitsOn(path, a); got != "n1" {
+			t.Errorf("nominated to %q, want n1", got)
+		}
+	})
+}
+
+// The new leader cannot know that the lower nominee only waits too.
+func TestWaiterKeepsItsNominationUnderANewLeader(t *testing.T) {
+	eachPreemptor(t, oldAndYoung, func(t *testing.T, s setup, path string) {
+		s.pods[0].Status.StartTime.Time = time.Now()
+		b := newPolicyBench(t, s)
+		b.nominated["n1"] = []*v1.Pod{nominatedTo("n1", pod("lower", "", 50, 2000, 0))}
+		if status := b.attempt(path, nominatedTo("n1", urgent("a"))); len(b.nominated["n1"]) == 1 &&
+			(b.result == nil || b.result.NominatedNodeName != "n1") {
+			t.Errorf("%v, want it to stay nominated", status)
+		}
+	})
+}
