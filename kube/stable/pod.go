@@ -97,6 +97,7 @@ func (c Converter) convert(p *v1.Pod, needs preemption.Resources, more field.Err
 		Group:         c.requester(p).newer.PodGroupName,
 		Termination:   termination(p),
 		GracePeriod:   gracePeriod(p),
+		Owner:         ownerOf(p),
 		Object:        p,
 	}
 	if policy == v1.PreemptNever {
@@ -104,9 +105,6 @@ func (c Converter) convert(p *v1.Pod, needs preemption.Resources, more field.Err
 	}
 	if p.DeletionTimestamp != nil {
 		out.TerminatesAt = p.DeletionTimestamp.Time
-	}
-	if owner := metav1.GetControllerOf(p); owner != nil {
-		out.Owner = preemption.Owner{Kind: owner.Kind, Name: owner.Name}
 	}
 	if p.Status.StartTime != nil {
 		out.Start = p.Status.StartTime.Time
@@ -175,6 +173,20 @@ func termination(p *v1.Pod) preemption.Termination {
 // Preempted reports whether the pod carries preemption's condition. A scheduler sets it just before
 // it deletes the pod.
 func Preempted(p *v1.Pod) bool { return ledger.Preempted(p) }
+
+// Pinned is [preemption.Pod.Pinned] for a pod that has not been converted.
+func Pinned(p *v1.Pod) bool {
+	required, _ := constraints(p) // an invalid term selects nothing
+	pod := preemption.Pod{Owner: ownerOf(p), NodeSelector: p.Spec.NodeSelector, Constraints: required}
+	return pod.Pinned()
+}
+
+func ownerOf(p *v1.Pod) preemption.Owner {
+	if owner := metav1.GetControllerOfNoCopy(p); owner != nil {
+		return preemption.Owner{Kind: owner.Kind, Name: owner.Name}
+	}
+	return preemption.Owner{}
+}
 
 // condition returns the pod's condition of that type, or nil.
 func condition(p *v1.Pod, kind v1.PodConditionType) *v1.PodCondition {

@@ -28,6 +28,7 @@ type guard struct {
 	budgets        *ledger.Budgets // nil where they are as upstream
 	accept         func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status
 	orders         []preemption.Order
+	customOrders   bool
 	passedOver     map[types.UID]time.Time // until when, for victims whose eviction keeps being denied
 
 	mu     sync.Mutex
@@ -48,6 +49,10 @@ func (d *Decider) newGuard(namespace string, priority int32) *guard {
 	if p.Orders != nil {
 		g.orders = p.Orders()
 	}
+	g.customOrders = len(g.orders) > 0
+	if p.SparePinned {
+		g.orders = OrdersSparingPinned(g.orders)
+	}
 	if p.Budgets != preemption.BudgetsAsUpstream {
 		g.budgets = d.evictions.ledger.Budgets()
 	} else if p.Victims == preemption.VictimsReprieve && p.MinRunTime == 0 && p.NeverEvict == nil && g.accept == nil && len(g.orders) == 0 {
@@ -60,7 +65,7 @@ func (d *Decider) newGuard(namespace string, priority int32) *guard {
 // again returns a guard for another search of the same cluster, with nothing noted.
 func (g *guard) again() *guard {
 	return &guard{d: g.d, namespace: g.namespace, priority: g.priority, now: g.now, budgetPolicy: g.budgetPolicy,
-		budgets: g.budgets, accept: g.accept, orders: g.orders, passedOver: g.passedOver,
+		budgets: g.budgets, accept: g.accept, orders: g.orders, customOrders: g.customOrders, passedOver: g.passedOver,
 		runTimeEnds: map[string]time.Time{}}
 }
 

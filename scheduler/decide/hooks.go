@@ -18,14 +18,24 @@ func (d *Decider) isEligiblePod() func(fwk.NodeInfo, upstream.Victim, *v1.Pod) b
 	return d.options.IsEligiblePod()
 }
 
-// moreImportant returns the plugin's MoreImportantVictim, or else the default.
-func (d *Decider) moreImportant() func(a, b upstream.Victim) bool {
-	if d.options.MoreImportantVictim != nil {
-		if more := d.options.MoreImportantVictim(); more != nil {
-			return more
-		}
+// customImportance returns the plugin's MoreImportantVictim, nil for the default.
+func (d *Decider) customImportance() func(a, b upstream.Victim) bool {
+	if d.options.MoreImportantVictim == nil {
+		return nil
 	}
-	return upstream.MoreImportantVictim
+	return d.options.MoreImportantVictim()
+}
+
+// moreImportant returns the order of importance that is in force.
+func (d *Decider) moreImportant() func(a, b upstream.Victim) bool {
+	more := d.customImportance()
+	if more == nil {
+		more = upstream.MoreImportantVictim
+	}
+	if d.policy.SparePinned {
+		return MoreImportantSparingPinned(more)
+	}
+	return more
 }
 
 // eligible is the plugin's IsEligiblePod in the library's terms, nil for the
@@ -42,17 +52,16 @@ func (d *Decider) eligible(preemptor *v1.Pod) func(*preemption.Pod, *preemption.
 	}
 }
 
-// compare is the plugin's MoreImportantVictim in the library's terms, nil for the
-// default.
+// compare is moreImportant in the library's terms, nil for the default.
 func (d *Decider) compare() func(a, b *preemption.Victim) int {
-	if d.options.MoreImportantVictim == nil {
-		return nil
+	switch {
+	case d.customImportance() != nil:
+		more := d.moreImportant()
+		return func(a, b *preemption.Victim) int { return compareBy(more, victimOf(a), victimOf(b)) }
+	case d.policy.SparePinned:
+		return preemption.CompareSparingPinned
 	}
-	more := d.options.MoreImportantVictim()
-	if more == nil {
-		return nil
-	}
-	return func(a, b *preemption.Victim) int { return compareBy(more, victimOf(a), victimOf(b)) }
+	return nil
 }
 
 // compareBy is positive if a is the more important victim.

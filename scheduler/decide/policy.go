@@ -29,6 +29,10 @@ type Policy struct {
 	MinRunTime time.Duration
 	// NeverEvict, if not nil, protects the pods that it matches.
 	NeverEvict labels.Selector
+	// SparePinned prefers victims that are not tied to their node, as [preemption.CompareSparingPinned]
+	// and [preemption.FewestPinned] do. It applies to single preemptors. For the decisions that are left
+	// to kube-scheduler, give its dry run [MoreImportantSparingPinned] too.
+	SparePinned bool
 	// Accept and Orders return those of [preemption.Evaluator], or nil. They are called for each
 	// decision about a single pod.
 	Accept func() func(preemptor *preemption.Pod, n *preemption.Node, victims []*preemption.Victim) preemption.Status

@@ -102,7 +102,10 @@ func (r *round) reportShadow(ctx context.Context) {
 // equallyGood reports whether kube-scheduler's victims tie with the policy's. It breaks ties by
 // chance, which is no difference worth a report. Custom hooks may tell any two nodes apart.
 func equallyGood(g *guard, intent *Decision, victims []*v1.Pod, violations int) bool {
-	if g != nil && (g.accept != nil || len(g.orders) > 0) && len(victims) > 0 && victims[0].Spec.NodeName != intent.Node {
+	if g != nil && (g.accept != nil || g.customOrders) && len(victims) > 0 && victims[0].Spec.NodeName != intent.Node {
+		return false
+	}
+	if g != nil && g.d.policy.SparePinned && countPinned(victims) != countPinned(intent.Victims) {
 		return false
 	}
 	ours := candidateOf(&extenderv1.Victims{Pods: intent.Victims, NumPDBViolations: int64(intent.Violations)})

@@ -52,6 +52,9 @@ type Args struct {
 	MinRunTime string `json:"minRunTime,omitempty"`
 	// NeverEvict selects pods of any namespace that are never victims.
 	NeverEvict *metav1.LabelSelector `json:"neverEvict,omitempty"`
+	// SparePinned prefers, among victims of equal priority, those that are not tied to their node.
+	// A DaemonSet's pod is then evicted only if no other pod serves as well.
+	SparePinned bool `json:"sparePinned,omitempty"`
 	// Shadow evicts as DefaultPreemption does, and reports in metrics and the log what the
 	// other arguments would have changed.
 	Shadow bool `json:"shadow,omitempty"`
@@ -150,7 +153,7 @@ func PolicyOf(args runtime.Object) (decide.Policy, error) {
 // policy converts completed arguments.
 func (a *Args) policy() (p decide.Policy, wrong field.ErrorList) {
 	path := field.NewPath("args")
-	p.Shadow = a.Shadow
+	p.Shadow, p.SparePinned = a.Shadow, a.SparePinned
 	var known bool
 	if p.Budgets, known = budgetPolicies[a.Budgets]; !known {
 		wrong = append(wrong, field.NotSupported(path.Child("budgets"), a.Budgets, slices.Sorted(maps.Keys(budgetPolicies))))

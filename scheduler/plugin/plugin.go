@@ -100,6 +100,9 @@ func newPlugin(ctx context.Context, name string, args *Args, handle fwk.Handle, 
 		}
 		return more(a, b)
 	}
+	if args.SparePinned && !args.Shadow {
+		rest.MoreImportantVictim = decide.MoreImportantSparingPinned(rest.MoreImportantVictim)
+	}
 	p.decider, err = decide.New(name, handle, rest, rest.Executor, features, decide.Options{
 		Sampling:            args.sampling(),
 		CrossCheck:          args.CrossCheck == CrossCheckFull,
@@ -120,7 +123,8 @@ func newPlugin(ctx context.Context, name string, args *Args, handle fwk.Handle, 
 	policy.Orders = func() []preemption.Order { return p.Orders }
 	klog.FromContext(ctx).Info("The policy of preemption", "profile", handle.ProfileName(), "budgets", args.Budgets,
 		"violateBudgetsFromPriority", args.ViolateBudgetsFromPriority, "victims", args.Victims,
-		"minRunTime", policy.MinRunTime, "neverEvict", metav1.FormatLabelSelector(args.NeverEvict), "shadow", args.Shadow)
+		"minRunTime", policy.MinRunTime, "neverEvict", metav1.FormatLabelSelector(args.NeverEvict),
+		"sparePinned", args.SparePinned, "shadow", args.Shadow)
 	o := newObserver(handle.ProfileName())
 	policy.HeldBack, policy.Reports = o.heldBack, o.reports()
 	return p, p.decider.Enforce(ctx, policy)
@@ -139,7 +143,8 @@ func (p *Plugin) PostFilter(ctx context.Context, state fwk.CycleState, pod *v1.P
 	return result, status
 }
 
-// PreEnqueue holds a pod back while the preemption for it is under way.
+// PreEnqueue holds a pod back while the preemption for it is under way. Under a policy it holds
+// none back, so that a pod can take a node that becomes feasible meanwhile.
 func (p *Plugin) PreEnqueue(ctx context.Context, pod *v1.Pod) *fwk.Status {
 	return p.rest.PreEnqueue(ctx, pod)
 }

@@ -23,6 +23,7 @@ profiles:
       # violateBudgetsFromPriority: 2000000000 # system-cluster-critical
       # minRunTime: 10m
       # neverEvict: {matchLabels: {example.com/never-evict: "true"}}
+      # sparePinned: true # prefer victims that can run on another node
       # shadow: true # evict as DefaultPreemption does, and only report the above
       nodes: All       # or Sample: as many as kube-scheduler looks at
       crossCheck: None # or Full: its whole search runs beside every decision
