@@ -185,6 +185,9 @@ func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod
 	if eligible := policy.Eligible(now); eligible != nil {
 		e.Eligible, e.Contrast = eligible, false // a contrast would credit kube-scheduler with these rules
 	}
+	if policy.SparePinned && preemptor.Group == "" { // the plugin leaves a group's victims to kube-scheduler
+		e.Compare, e.Orders, e.Contrast = preemption.CompareSparingPinned, decide.OrdersSparingPinned(nil), false
+	}
 }
 
 // Protection names the rule of the profile that keeps a pod from being evicted now, or is "".
