@@ -39,7 +39,10 @@ func Repeat(p *v1.Pod, earlier *dump.Precedent, c *dump.Contents) bool {
 	own, inject := now.DeepCopy(), !optsOut(p, earlier.Template)
 	if ptr.Equal(now.RuntimeClassName, before.RuntimeClassName) { // these may come from the class
 		after.Overhead, after.NodeSelector = pod.Overhead, pod.NodeSelector
+		// A node that admission chose for one pod is not the node of the next. The key leaves both
+		// sides of the comparison, or it would look as if admission had removed the template's.
 		delete(after.NodeSelector, v1.LabelHostname)
+		delete(before.NodeSelector, v1.LabelHostname)
 		modelled := slices.Concat(before.Tolerations, now.Tolerations, dump.DeviceTolerations(pod))
 		now.Tolerations = append(now.Tolerations, slices.DeleteFunc(pod.Tolerations, func(t v1.Toleration) bool {
 			return Has(modelled, t) || strings.HasPrefix(t.Key, "node.kubernetes.io/")
