@@ -98,11 +98,11 @@ func (o *capacityOptions) run(ctx context.Context) error {
 
 func (o *capacityOptions) validate() error {
 	switch {
-	case (o.podFile == "") == (len(o.requests) == 0):
+	case o.hasManifest() == (len(o.requests) > 0):
 		return errors.New("give the shape of the pods, by either --pod-file or --requests")
 	case o.priority != "" && o.class != "":
 		return errors.New("--priority and --class exclude each other")
-	case o.podFile == "" && o.priority == "" && o.class == "":
+	case !o.hasManifest() && o.priority == "" && o.class == "":
 		return errors.New("give the pods' --priority or --class")
 	case o.most < 1 || o.most > 100_000:
 		return errors.New("--most: want a number from 1 to 100000")
@@ -116,7 +116,7 @@ func (o *capacityOptions) pods(s *situation.Situation) (*workload.Plan, []*preem
 	if err != nil {
 		return nil, nil, err
 	}
-	if o.podFile == "" {
+	if !o.hasManifest() {
 		pod, err := o.requesting(s)
 		if err == nil {
 			pod, err = s.ApplyAll(changes, pod)

@@ -32,7 +32,10 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 	streams.Out, streams.ErrOut = terminal.Writer{Raw: streams.Out}, terminal.Writer{Raw: streams.ErrOut}
 	cmd := New(streams)
 	cmd.SetArgs(args)
-	err := cmd.ExecuteContext(ctx)
+	executed, err := cmd.ExecuteContextC(ctx)
+	for _, setting := range overridden(executed.Flags(), args) {
+		fmt.Fprintf(streams.ErrOut, "Warning: %s is given more than once, and only its last value counts\n", setting)
+	}
 	switch {
 	case err == nil:
 		return ExitYes

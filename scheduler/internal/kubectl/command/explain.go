@@ -122,7 +122,7 @@ func (o *explainOptions) run(ctx context.Context, args []string) error {
 			return err
 		}
 		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: func(p *preemption.Pod) bool { return o.wanted(p.Namespace, p.Labels) }}, out)
-	case o.podFile != "":
+	case o.hasManifest():
 		return o.explainManifest(ctx, s, cs, out)
 	case t.kind == "PodGroup":
 		return o.explainGroup(ctx, s, t, cs, out)
@@ -146,7 +146,7 @@ func (o *explainOptions) run(ctx context.Context, args []string) error {
 // validate checks that the flags go together.
 func (o *explainOptions) validate(args []string, cs changes) error {
 	named := 0
-	for _, given := range []bool{len(args) > 0, o.podFile != "", o.allPending} {
+	for _, given := range []bool{len(args) > 0, o.hasManifest(), o.allPending} {
 		if given {
 			named++
 		}

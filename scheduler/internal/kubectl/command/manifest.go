@@ -12,7 +12,7 @@ import (
 
 // manifestFlags are about pods that do not exist yet.
 type manifestFlags struct {
-	podFile    string
+	podFiles   []string
 	replicas   int
 	validation string
 }
@@ -22,7 +22,8 @@ var validations = map[string]bool{"true": true, "strict": true, "false": false, 
 
 func (o *source) addManifestFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.podFile, "pod-file", "", "A manifest with pods or workloads, as for kubectl apply: a file, directory or URL, or - for standard input.")
+	f.StringArrayVar(&o.podFiles, "pod-file", nil, "A manifest with pods or workloads, as for kubectl apply: "+
+		"a file, directory or URL, or - for standard input. May be repeated.")
 	f.StringVar(&o.validation, "validate", "true", "Whether unknown and repeated fields in --pod-file are errors: true or false.")
 	f.Lookup("validate").NoOptDefVal = "true"
 }
@@ -31,15 +32,22 @@ func (o *source) addReplicasFlag(cmd *cobra.Command) {
 	cmd.Flags().IntVar(&o.replicas, "replicas", 0, "Ask about this many more pods of the manifest's template, instead of applying it.")
 }
 
+// manifestNames leaves out empty values, which scripts pass when they have no manifest.
+func (o *manifestFlags) manifestNames() []string {
+	return slices.DeleteFunc(slices.Clone(o.podFiles), func(name string) bool { return name == "" })
+}
+
+func (o *manifestFlags) hasManifest() bool { return len(o.manifestNames()) > 0 }
+
 func (o *source) validateManifestFlags() error {
 	switch _, known := validations[o.validation]; {
-	case o.podFile == "-" && slices.Contains(o.files, "-"):
+	case slices.Contains(o.podFiles, "-") && slices.Contains(o.files, "-"):
 		return errors.New("-f and --pod-file cannot both be standard input")
 	case o.replicas < 0 || o.replicas > dump.MaxReplicas:
 		return fmt.Errorf("--replicas: want a number above zero, up to the limit of %d", dump.MaxReplicas)
-	case o.replicas > 0 && o.podFile == "":
+	case o.replicas > 0 && !o.hasManifest():
 		return errors.New("--replicas goes with --pod-file; for more pods like one that is pending there is explain POD --what-if replicas=N")
-	case o.podFile != "" && !known:
+	case o.hasManifest() && !known:
 		return fmt.Errorf("--validate: %q: want true or false", o.validation)
 	}
 	return nil
@@ -47,14 +55,14 @@ func (o *source) validateManifestFlags() error {
 
 // manifest returns nil without --pod-file.
 func (o *source) manifest(podsOptional bool) (*dump.Manifest, error) {
-	if o.podFile == "" {
+	if !o.hasManifest() {
 		return nil, nil
 	}
 	options := dump.ManifestOptions{Namespace: o.defaultNamespace(), Validate: validations[o.validation], Recursive: o.recursive, Stdin: o.In, PodsOptional: podsOptional}
 	if o.example {
 		options.Namespace = o.namespace()
 	}
-	m, err := dump.ReadManifest(o.podFile, options)
+	m, err := dump.ReadManifest(o.manifestNames(), options)
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func (o *explainOptions) printList(s *situation.Situation, list *explain.Listed,
 	for i := range list.Items {
 		names = append(names, victimNames(list.Items[i].Victims)...)
 	}
-	if o.podFile != "" || o.allPending && o.namespace() == "" && o.selector == "" {
+	if o.hasManifest() || o.allPending && o.namespace() == "" && o.selector == "" {
 		for _, v := range list.OtherVictims {
 			names = append(names, podName{v.Namespace, v.Name})
 		}

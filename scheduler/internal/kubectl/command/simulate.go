@@ -65,7 +65,7 @@ func newSimulate(streams genericiooptions.IOStreams) *cobra.Command {
 
 func (o *simulateOptions) run(ctx context.Context) error {
 	cs, err := parseChanges(o.whatIf)
-	if err == nil && o.podFile == "" {
+	if err == nil && !o.hasManifest() {
 		err = cs.onlyOfCluster("all that are pending: give --pod-file")
 	}
 	if err := cmp.Or(err, o.policy.validate(), o.source.validate()); err != nil {

@@ -41,8 +41,9 @@ type ManifestOptions struct {
 	Stdin        io.Reader
 }
 
-// ReadManifest reads a file, directory or URL with at least one pod, workload or autoscaler.
-func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
+// ReadManifest reads files, directories and URLs as one manifest, which needs at least one pod,
+// workload or autoscaler.
+func ReadManifest(names []string, o ManifestOptions) (*Manifest, error) {
 	m := &Manifest{others: Contents{Namespace: o.Namespace, validation: rejectNothing}, kinds: map[namespacedKind]bool{}}
 	if o.Validate {
 		m.others.validation = rejectUnknown
@@ -53,10 +54,13 @@ func ReadManifest(name string, o ManifestOptions) (*Manifest, error) {
 		last = p.kind
 		return m.add(p)
 	}}
-	err := l.load(name)
-	switch m.resolveTemplates(); {
-	case err != nil:
-		return nil, err
+	for _, name := range names {
+		if err := l.load(name); err != nil {
+			return nil, err
+		}
+	}
+	m.resolveTemplates()
+	switch name := strings.Join(names, ", "); {
 	case last == "":
 		return nil, fmt.Errorf("%s: want a pod or workload, found no objects", name)
 	case len(m.Workloads) > 0 || len(m.others.Autoscalers) > 0 || o.PodsOptional:
