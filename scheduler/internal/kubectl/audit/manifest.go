@@ -35,7 +35,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	for _, w := range m.Workloads { // rollOut judges these
 		delete(existing, workload.Key{Namespace: w.Namespace, Owner: preemption.Owner{Kind: w.Kind, Name: w.Name}})
 	}
-	refused, err := rollOut(c, m, release)
+	refused, assumptions, err := rollOut(c, m, release)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	})
 	addRefused(a, existing, cmp.Or(errBefore, errAfter))
 	a.OnlyNew, a.Known = true, all-len(a.Findings)
-	a.Findings, a.Warnings = append(a.Findings, refused...), append(a.Warnings, m.Warnings()...)
+	a.Findings, a.Warnings = append(a.Findings, refused...), slices.Concat(a.Warnings, m.Warnings(), assumptions)
 	if len(c.ResourceQuotas) > 0 {
 		a.Warnings = append(a.Warnings, "ResourceQuotas were not checked: simulate tells whether they admit new pods")
 	}
@@ -74,20 +74,21 @@ func subjectsOf(c *dump.Contents) func(explanation.Finding) []subject {
 }
 
 // rollOut gives the contents the pods of the manifest's workloads. It returns findings for those
-// whose pods would be refused.
-func rollOut(c *dump.Contents, m *dump.Manifest, release preemption.Release) ([]explanation.Finding, error) {
+// whose pods would be refused, and what it assumed about the fields that the manifest lacks.
+func rollOut(c *dump.Contents, m *dump.Manifest,
+	release preemption.Release) (refused []explanation.Finding, assumptions []string, err error) {
 	if len(m.Workloads) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
 	addMissingNodes(c)
 	s, err := situation.New(c, release, nil, situation.Config{})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	s.Manifest = m // already applied
 	plan, err := workload.NewPlan(s, 0, nil)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	pods, replaced := plan.Settled()
 	gone := map[*v1.Pod]bool{}
@@ -103,7 +104,8 @@ func rollOut(c *dump.Contents, m *dump.Manifest, release preemption.Release) ([]
 			b.Status = policyv1.PodDisruptionBudgetStatus{} // it is about the pods before
 		}
 	}
-	return refusals(s, plan)
+	refused, err = refusals(s, plan)
+	return refused, plan.Assumptions, err
 }
 
 // addMissingNodes adds stand-ins, since an audit needs no nodes but a plan does.

@@ -1,5 +1,11 @@
 package dump
 
+import (
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
 // keep says which fields of an object are left out while it is read: they make up
 // most of a dump, and neither filters nor preemption look at them. Fields that are
 // not named are kept with all below them. Arrays are looked through.
@@ -27,7 +33,15 @@ func dropping(names ...string) *keep {
 	return k
 }
 
-var metadataKept = dropping("managedFields", "selfLink")
+// Of managedFields only the owners of a workload's spec matter. The fields dropped below f:spec
+// are those of pods.
+var metadataKept = &keep{
+	drop: map[string]bool{"selfLink": true},
+	below: map[string]*keep{"managedFields": {below: map[string]*keep{"fieldsV1": {
+		drop:  map[string]bool{"f:metadata": true, "f:status": true},
+		below: map[string]*keep{"f:spec": dropping("f:containers", "f:initContainers", "f:volumes")},
+	}}}},
+}
 
 var (
 	containersKept = dropping("env", "envFrom", "args", "command", "imagePullPolicy", "lifecycle",
@@ -56,3 +70,13 @@ var fieldsKept = &keep{below: map[string]*keep{
 		},
 	},
 }}
+
+// TrimManagedFields frees the managedFields of any object but a workload, whose next manifest they
+// decide about. They are most of an object's memory.
+func TrimManagedFields(x metav1.Object) {
+	switch x.(type) {
+	case *appsv1.Deployment, *appsv1.ReplicaSet, *appsv1.StatefulSet, *appsv1.DaemonSet, *batchv1.Job:
+	default:
+		x.SetManagedFields(nil)
+	}
+}

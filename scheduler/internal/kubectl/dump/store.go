@@ -99,6 +99,7 @@ func (c *Contents) decodeNamed(data []byte, x metav1.Object, s scope) error {
 	if x.GetName() == "" && x.GetGenerateName() == "" {
 		return errors.New("without a name")
 	}
+	TrimManagedFields(x)
 	if s&namespaced == 0 {
 		x.SetNamespace("")
 	} else {

@@ -12,7 +12,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	appsdefaults "k8s.io/kubernetes/pkg/apis/apps/v1"
 	batchdefaults "k8s.io/kubernetes/pkg/apis/batch/v1"
 	"k8s.io/utils/ptr"
@@ -36,6 +35,9 @@ type Workload struct {
 	// begins without it unless it is Required. Then a hook may be Deleted.
 	Stage                       int
 	Finishes, Required, Deleted bool
+	// AppliedBy names the tool whose rules [Workload.AppliedTo] followed. Assumption says what it had
+	// to assume about fields that the manifest lacks, and is "" if the input left no doubt.
+	AppliedBy, Assumption string
 
 	json     []byte
 	schedule string // of a CronJob
@@ -205,39 +207,4 @@ func activePods(j *batchv1.Job) int32 {
 		return j.Status.Active
 	}
 	return *j.Spec.Parallelism
-}
-
-// AppliedTo returns the result of kubectl apply's three-way merge into an existing
-// workload of the same built-in kind.
-func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
-	if w.Object == old.Object {
-		return w, nil
-	}
-	current, err := json.Marshal(old.Object)
-	if err != nil {
-		return nil, err
-	}
-	merged := builtinWorkloads[w.APIVersion+" "+w.Kind]()
-	fields, err := strategicpatch.NewPatchMetaFromStruct(merged)
-	if err != nil {
-		return nil, err
-	}
-	lastApplied := []byte(old.Object.GetAnnotations()[v1.LastAppliedConfigAnnotation])
-	patch, err := strategicpatch.CreateThreeWayMergePatch(lastApplied, w.json, current, fields, true)
-	if err == nil {
-		current, err = strategicpatch.StrategicMergePatchUsingLookupPatchMeta(current, patch, fields)
-	}
-	if err == nil {
-		err = (&Contents{}).decode(current, merged)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s cannot be applied to the existing one: %w", w, shortened(err))
-	}
-	merged.SetNamespace(w.Namespace)
-	result := *w
-	result.Object, result.Templates = merged, WorkloadOf(w.APIVersion, w.Kind, merged).Templates
-	if managedByHelm(old.Object) {
-		removeUncharted(&result.Templates[0].Pod.Spec, &w.Templates[0].Pod.Spec)
-	}
-	return &result, nil
 }

@@ -121,7 +121,7 @@ func (r *Reader) page(ctx context.Context, kind *dump.Kind, version, namespace s
 		return nil, err
 	}
 	return list, meta.EachListItem(list, func(x runtime.Object) error {
-		x.(metav1.Object).SetManagedFields(nil) // most of an object's memory
+		dump.TrimManagedFields(x.(metav1.Object))
 		return nil
 	})
 }

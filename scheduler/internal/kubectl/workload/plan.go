@@ -26,7 +26,9 @@ type Plan struct {
 	Stage   int // of Pods
 	// Unchanged names the manifest's workloads that stay as they are.
 	Unchanged []string
-	claimed   map[Key]bool // existing workloads that Applied stands for
+	// Assumptions say which fields of existing workloads were taken to stay or to be removed.
+	Assumptions []string
+	claimed     map[Key]bool // existing workloads that Applied stands for
 }
 
 // An Applied workload comes from the manifest.
@@ -207,8 +209,14 @@ func (p *Plan) apply(t *template) error {
 		}
 		t.of, t.Template, replicas = merged, merged.Templates[0], stored.Templates[0].Replicas
 		changed := !equality.Semantic.DeepEqual(t.Pod, stored.Templates[0].Pod)
+		var assumption error
+		if merged.Assumption != "" {
+			assumption, p.Assumptions = errors.New(merged.Assumption), append(p.Assumptions, merged.Assumption)
+			p.situation.Note("%s", merged.Assumption)
+		}
 		if changed && key.Kind == "Job" {
-			return fmt.Errorf("%s would be refused: it exists, and a Job's template cannot be changed; give it another name", stored)
+			return errors.Join(fmt.Errorf("%s would be refused: it exists, and a Job's template cannot be changed; "+
+				"give it another name", stored), assumption)
 		}
 		outdated = func(pod *preemption.Pod) bool {
 			return changed && !p.rolledBackTo(t, pod) || !changed && p.outdated(t, pod)
@@ -263,8 +271,8 @@ func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
 		p.Unchanged = append(p.Unchanged, t.of.String())
 	}
 	if len(changes) > 0 || len(p.situation.Manifest.Workloads) == 1 {
-		p.situation.Note("%s exists and is %s, as by kubectl apply; --replicas N asks about N more pods",
-			t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"))
+		p.situation.Note("%s exists and is %s, as by %s; --replicas N asks about N more pods",
+			t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"), cmp.Or(t.of.AppliedBy, "kubectl apply"))
 	}
 }
 

@@ -1,0 +1,149 @@
+package dump
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"sync"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	"k8s.io/client-go/applyconfigurations"
+	"k8s.io/client-go/kubernetes/scheme"
+)
+
+// The tools that apply manifests. They differ in how they find the fields to remove.
+const (
+	byKubectl    = "kubectl apply"
+	byServerSide = "server-side apply"
+	byHelm       = "Helm"
+)
+
+// AppliedTo returns what an existing workload of the same built-in kind becomes when w is applied
+// with the tool that manages it.
+func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
+	if w.Object == old.Object {
+		return w, nil
+	}
+	tool, recorded := toolOf(old.Object)
+	if manager := applyingManager(old.Object); manager != "" {
+		// This fails on a field that is newer than the schema, which --validate=false lets through.
+		if merged, err := w.applyOnServer(old, manager); err == nil {
+			return w.becomes(merged, byServerSide), nil
+		}
+		tool, recorded = byServerSide, false
+	}
+	merged, err := w.applyOnClient(old)
+	if err != nil {
+		return nil, fmt.Errorf("%s cannot be applied to the existing one: %w", w, shortened(err))
+	}
+	result := w.becomes(merged, tool)
+	spec := &result.Templates[0].Pod.Spec
+	reduced := withoutDropped(spec, &w.Templates[0].Pod.Spec)
+	switch fields := strings.Join(droppedFields(spec, reduced), ", "); {
+	case recorded || fields == "":
+	case tool == byKubectl:
+		result.Assumption = fmt.Sprintf("%s is assumed to keep these fields, which the manifest lacks: %s; "+
+			"server-side apply may remove them, and a dump with --show-managed-fields tells", w, fields)
+	default:
+		*spec = *reduced
+		result.Assumption = fmt.Sprintf("%s is assumed to remove these fields from %s, because the manifest lacks "+
+			"them: %s; they stay if somebody else has set them", tool, w, fields)
+	}
+	return result, nil
+}
+
+func (w *Workload) becomes(merged metav1.Object, tool string) *Workload {
+	merged.SetNamespace(w.Namespace)
+	result := *w
+	result.Object, result.Templates, result.AppliedBy = merged, WorkloadOf(w.APIVersion, w.Kind, merged).Templates, tool
+	return &result
+}
+
+// toolOf tells from an object's marks which tool applies it, and whether the object records all
+// that decides which fields that tool removes. Helm keeps its record in a Secret, which is not read.
+func toolOf(x metav1.Object) (tool string, recorded bool) {
+	switch {
+	case x.GetAnnotations()["meta.helm.sh/release-name"] != "":
+		return byHelm, false
+	case x.GetAnnotations()[v1.LastAppliedConfigAnnotation] != "": // also for what helm template printed
+		return byKubectl, true
+	case x.GetLabels()["kustomize.toolkit.fluxcd.io/name"] != "" || managedByArgoCD(x):
+		return byServerSide, false
+	case x.GetLabels()["app.kubernetes.io/managed-by"] == "Helm":
+		return byHelm, false
+	}
+	return byKubectl, len(x.GetManagedFields()) > 0
+}
+
+func managedByArgoCD(x metav1.Object) bool {
+	return x.GetAnnotations()["argocd.argoproj.io/tracking-id"] != "" ||
+		x.GetLabels()["argocd.argoproj.io/instance"] != ""
+}
+
+// requiredField matches a field that every manifest of a workload states: the selector, or a Job's
+// restartPolicy. A controller that applies only a few fields does not own it.
+var requiredField = regexp.MustCompile(`"f:(selector|restartPolicy)"`)
+
+// applyingManager returns the field manager that applies the object's manifest on the server, or "".
+func applyingManager(x metav1.Object) string {
+	for _, entry := range x.GetManagedFields() {
+		applies := entry.Operation == metav1.ManagedFieldsOperationApply && entry.FieldsV1 != nil
+		if applies && requiredField.Match(entry.FieldsV1.GetRawBytes()) {
+			return entry.Manager
+		}
+	}
+	return ""
+}
+
+var builtinSchemas = sync.OnceValue(func() managedfields.TypeConverter {
+	return applyconfigurations.NewTypeConverter(scheme.Scheme)
+})
+
+// applyOnServer runs the API server's own merge. Like Flux, it takes over conflicting fields.
+func (w *Workload) applyOnServer(old *Workload, manager string) (metav1.Object, error) {
+	var manifest unstructured.Unstructured
+	if err := manifest.UnmarshalJSON(w.json); err != nil {
+		return nil, err
+	}
+	kind, types := manifest.GroupVersionKind(), scheme.Scheme
+	fields, err := managedfields.NewDefaultFieldManager(builtinSchemas(), types, types, types, kind,
+		kind.GroupVersion(), "", nil)
+	if err != nil {
+		return nil, err
+	}
+	live := old.Object.(runtime.Object).DeepCopyObject()
+	live.GetObjectKind().SetGroupVersionKind(kind)
+	merged, err := fields.Apply(live, &manifest, manager, true)
+	if err != nil {
+		return nil, err
+	}
+	return merged.(metav1.Object), nil
+}
+
+// applyOnClient is kubectl apply's three-way merge.
+func (w *Workload) applyOnClient(old *Workload) (metav1.Object, error) {
+	current, err := json.Marshal(old.Object)
+	if err != nil {
+		return nil, err
+	}
+	merged := builtinWorkloads[w.APIVersion+" "+w.Kind]()
+	fields, err := strategicpatch.NewPatchMetaFromStruct(merged)
+	if err != nil {
+		return nil, err
+	}
+	lastApplied := []byte(old.Object.GetAnnotations()[v1.LastAppliedConfigAnnotation])
+	patch, err := strategicpatch.CreateThreeWayMergePatch(lastApplied, w.json, current, fields, true)
+	if err == nil {
+		current, err = strategicpatch.StrategicMergePatchUsingLookupPatchMeta(current, patch, fields)
+	}
+	if err == nil {
+		err = (&Contents{}).decode(current, merged)
+	}
+	return merged, err
+}
