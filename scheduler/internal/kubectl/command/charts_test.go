@@ -17,11 +17,11 @@ func TestHelmHooks(t *testing.T) {
 		cases = append(cases, commandCase{strings.ReplaceAll(event, ",", ""), fullNodes, web + hook(event), "simulate", 0, `^1 pod started, 0 evicted.*left out: 1 \(Job migrate\)`})
 	}
 	runCases(t, append(cases, []commandCase{
-		{"upgrade and rollback", fullNodes, web + hook("'post-upgrade,post-rollback'"), "simulate", 0, "^2 pods started, 1 evicted"},
+		{"install and rollback", fullNodes, web + hook("'post-install,post-rollback'"), "simulate", 0, "^2 pods started, 1 evicted"},
 		{"nothing else", fullNodes, hook("test"), "simulate", 2, "hooks are left out: 1"},
 		{"a finished run", ran, web + hook("pre-install"), "simulate", 0, "^2 pods started.*replace their earlier run"},
-		{"a run that hangs", running, web + hook("pre-upgrade"), "simulate", 0, "^2 pods started, 0 evicted"},
-		{"a run that Helm keeps", ran, web + hook("pre-upgrade, helm.sh/hook-delete-policy: hook-failed"), "simulate", 0, "Helm fails unless"},
+		{"a run that hangs", running, web + hook("pre-install"), "simulate", 0, "^2 pods started, 0 evicted"},
+		{"a run that Helm keeps", ran, web + hook("pre-install, helm.sh/hook-delete-policy: hook-failed"), "simulate", 0, "Helm fails unless"},
 		{"no hook", ran, web + workloadDoc("Job", "migrate", "", templateOf("migrate", 4, "")), "simulate", 2, "would be refused"},
 	}...))
 }

@@ -83,3 +83,30 @@ func TestCronJobsRunInTurn(t *testing.T) {
 			"simulate", 1, "nightly: 0/1"},
 	})
 }
+
+func TestHooksOfOneEvent(t *testing.T) {
+	const instance = ", labels: {app.kubernetes.io/instance: shop}"
+	web := func(meta string) string { return workloadDoc("Deployment", "web"+meta, "", templateOf("web", 1, "")) }
+	install, upgrade := hookJob("i", "helm.sh/hook: pre-install", 1), hookJob("u", "helm.sh/hook: post-upgrade", 1)
+	chart := web("") + install + upgrade
+	labelled := strings.Replace(upgrade, "name: u", "name: u"+instance, 1)
+	pod := emptyNodes + podDoc("web-a", "Deployment", "a1", 100, 1, "")
+	renamed := emptyNodes + workloadDoc("StatefulSet", "old, annotations: {meta.helm.sh/release-name: shop}",
+		"replicas: 0,", templateOf("old", 1, ""))
+	const jobs = `explain  -o  jsonpath={.workloads[?(@.kind=="Job")].name};`
+	runCases(t, []commandCase{
+		{"an installation", emptyNodes, chart, jobs, 0, `^i;.*counts as an installation.*\(Job default/u\)`},
+		{"an upgrade", pod + web(""), chart, jobs, 0, `^u;.*counts as an upgrade.*\(Job default/i\)`},
+		{"only pods tell", pod, chart, jobs, 0, "^u;"},
+		{"only the release name tells", renamed, web(instance) + install + labelled, jobs, 0, "^u;"},
+		{"another release exists", pod + web(""), web(", labels: {app.kubernetes.io/instance: other}") +
+			workloadDoc("Deployment", "db"+instance, "", templateOf("db", 1, "")) + labelled, jobs, 0, "^;"},
+		{"a hook of a deleted release", emptyNodes + withStatus(labelled, "succeeded: 1"), web(instance) + labelled,
+			jobs, 0, "^;"},
+		{"Argo CD", pod + web(", annotations: {argocd.argoproj.io/tracking-id: a}"), chart, jobs, 0, "^(i u|u i);"},
+		{"an upgrade hook alone", emptyNodes, upgrade + hookJob("v", "helm.sh/hook: pre-upgrade", 1), jobs, 0,
+			"^(u v|v u);"},
+		{"the event decides the turn", emptyNodes, web("") + hookJob("m", "helm.sh/hook: 'post-install,pre-upgrade'", 1),
+			"simulate", 0, "web-1 +arrives.*m-1 +arrives"},
+	})
+}

@@ -54,7 +54,7 @@ func (m *Manifest) assignStages() {
 	}
 	turns := make([]turn, len(m.Workloads))
 	for i, w := range m.Workloads {
-		h := hookOf(w.Object.GetAnnotations())
+		h := w.hook
 		if w.Kind == "Pod" && h.events != "" && len(m.Workloads) > 1 { // only a Job's pods can finish
 			job := &batchv1.Job{ObjectMeta: w.Templates[0].Pod.ObjectMeta}
 			job.Spec.Template, job.Spec.BackoffLimit = *w.Templates[0].Pod, new(int32)
@@ -84,7 +84,7 @@ func (m *Manifest) assignStages() {
 // Argo CD do before they create them.
 func (m *Manifest) deleteOldHooks(c *Contents) {
 	for _, w := range m.Workloads {
-		h := hookOf(w.Object.GetAnnotations())
+		h := w.hook
 		if h.events == "" || w.Generated || w.Kind != "Job" && w.Kind != "Pod" {
 			continue
 		}

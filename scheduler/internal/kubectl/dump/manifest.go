@@ -28,6 +28,7 @@ type Manifest struct {
 	kinds  map[namespacedKind]bool // of the objects that create no pods
 
 	unsupported, untargeted, idleHooks, replacedHooks, lingeringHooks tally
+	installHooks, upgradeHooks                                        tally // that are left out
 }
 
 type namespacedKind struct{ namespace, kind string }
@@ -140,6 +141,9 @@ func (m *Manifest) Warnings() []string {
 		{m.unsupported, "objects of unknown kinds in the manifest, whose pods (if any) are not modelled"},
 		{m.untargeted, "HorizontalPodAutoscalers whose workload is neither in the manifest nor in the input"},
 		{m.idleHooks, "hooks for tests, deletion, rollback or failure, which are left out"},
+		{m.installHooks, "the Helm release exists, so this counts as an upgrade and its install hooks are left out"},
+		{m.upgradeHooks, "no workload of the Helm release exists, so this counts as an installation and its " +
+			"upgrade hooks are left out (Argo CD would run them)"},
 		{m.replacedHooks, "hooks that replace their earlier run"},
 		{m.lingeringHooks, "hooks lacking before-hook-creation: Argo CD or Helm fails unless the old run is deleted"},
 	} {
@@ -166,6 +170,7 @@ func (m *Manifest) ApplyTo(c *Contents) error {
 	for i := range Kinds {
 		Kinds[i].store.apply(c, &m.others)
 	}
+	m.selectHooks(c)
 	m.deleteOldHooks(c)
 	m.addScaled(c)
 	m.assignStages()

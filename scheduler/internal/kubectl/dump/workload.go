@@ -40,6 +40,7 @@ type Workload struct {
 	AppliedBy, Assumption string
 
 	json     []byte
+	hook     hook   // with the events that take place
 	schedule string // of a CronJob
 	// templateFrom names the Deployment whose template a Rollout uses.
 	templateFrom string
