@@ -40,11 +40,15 @@ func IDs() []string {
 }
 
 // Run looks for everything. Wanted says which pods and budgets to tell of. Classes
-// are told of always. Ages count to now. Applied are the workloads of a manifest.
-func Run(c *dump.Contents, applied []*dump.Workload, now time.Time,
+// are told of always. Ages count to now. The manifest, if any, has been applied.
+func Run(c *dump.Contents, m *dump.Manifest, now time.Time,
 	wanted func(string, map[string]string) bool) *explanation.Audit {
 	a := newAuditor(c, now, wanted)
-	a.workloads = currentWorkloads(c, applied)
+	var applied []*dump.Workload
+	if m != nil {
+		applied = m.Workloads
+	}
+	a.manifest, a.workloads = m, currentWorkloads(c, applied)
 	out := &explanation.Audit{
 		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.AuditKind},
 		Findings: []explanation.Finding{},
@@ -82,6 +86,7 @@ type auditor struct {
 	lowest     int32                // of all pods on nodes
 	highest    int32
 	workloads  []*dump.Workload
+	manifest   *dump.Manifest // or nil
 }
 
 // currentWorkloads leaves out the templates of the past: those that the manifest replaces, and

@@ -64,14 +64,21 @@ var budgetChecks = []check{
 		fix: "compare its selector with the labels of the pods (kubectl get pods --show-labels), or delete it",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, b := range a.shownBudgets() {
-				selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-				selects := func(t dump.Template) bool { return selector.Matches(labels.Set(t.Pod.Labels)) }
-				awaited := func(w *dump.Workload) bool {
-					return w.Namespace == b.Namespace && slices.ContainsFunc(w.Templates, selects)
-				}
-				if err == nil && len(a.covered[b]) == 0 && len(a.pods) > 0 &&
-					!slices.ContainsFunc(a.workloads, awaited) {
+				if a.coversNothing(b) && !a.awaitsOperator(b) {
 					found(fmt.Sprintf("budget %s covers no pod: its selector is %s", budgetName(b), selectorText(b)), budget(b))
+				}
+			}
+		},
+	},
+	{
+		id: "budget-awaits-operator", severity: explanation.SeverityInfo,
+		why: "an operator may create its pods, and their labels are not known before it does",
+		fix: "run the audit again once the operator has created its pods",
+		look: func(a *auditor, found func(string, ...string)) {
+			for _, b := range a.shownBudgets() {
+				if a.coversNothing(b) && a.awaitsOperator(b) {
+					found(fmt.Sprintf("budget %s covers no pod yet: its selector is %s", budgetName(b), selectorText(b)),
+						budget(b))
 				}
 			}
 		},
@@ -136,6 +143,25 @@ var budgetChecks = []check{
 			}
 		},
 	},
+}
+
+// coversNothing reports whether a PDB selects neither a pod nor a template.
+func (a *auditor) coversNothing(b *policyv1.PodDisruptionBudget) bool {
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	selects := func(t dump.Template) bool { return selector.Matches(labels.Set(t.Pod.Labels)) }
+	awaited := func(w *dump.Workload) bool {
+		return w.Namespace == b.Namespace && slices.ContainsFunc(w.Templates, selects)
+	}
+	return err == nil && len(a.covered[b]) == 0 && len(a.pods) > 0 && !slices.ContainsFunc(a.workloads, awaited)
+}
+
+// awaitsOperator reports whether an operator owns a PDB, or the PDB comes in one manifest with a
+// custom resource.
+func (a *auditor) awaitsOperator(b *policyv1.PodDisruptionBudget) bool {
+	m := a.manifest
+	applied := m != nil && dump.Find(m.Budgets(), b.Namespace, b.Name) != nil
+	custom := func(o metav1.OwnerReference) bool { return strings.Contains(o.APIVersion, ".") }
+	return b.Spec.Selector != nil && (applied && m.Operates(b.Namespace) || slices.ContainsFunc(b.OwnerReferences, custom))
 }
 
 // neverAllows says why the budget can allow no disruption even if all of its pods

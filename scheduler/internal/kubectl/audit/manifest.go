@@ -39,7 +39,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	if err != nil {
 		return nil, err
 	}
-	a, after := Run(c, m.Workloads, now, wanted), subjectsOf(c)
+	a, after := Run(c, m, now, wanted), subjectsOf(c)
 	all := len(a.Findings) + len(existing)
 	maps.DeleteFunc(existing, func(key workload.Key, _ string) bool { return refusedBefore[key] != "" })
 	a.Findings = slices.DeleteFunc(a.Findings, func(f explanation.Finding) bool {

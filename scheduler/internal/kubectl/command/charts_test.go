@@ -96,3 +96,21 @@ func TestAuditOfAManifest(t *testing.T) {
 		{"a number needs no scale", pods + finished + pdbDoc("web", "minAvailable: 1", 1), "", ids, 1, "^single-replica-without-budget;"},
 	})
 }
+
+func TestBudgetOfAnOperatorsPods(t *testing.T) {
+	const ids = "audit -o jsonpath={.findings[*].id};"
+	const awaits, nothing = "^budget-awaits-operator;", "^budget-covers-nothing;"
+	web := func(app string) string { return workloadDoc("Deployment", "web", "", templateOf(app, 1, "")) }
+	cluster, budget := emptyNodes+web("web")+podDoc("web-a", "Deployment", "a1", 100, 1, ""), pdbDoc("db", "minAvailable: 1", 0)
+	database := func(meta string) string { return doc("db.example.com/v1 Database", "db"+meta, "") }
+	ray := doc("ray.io/v1 RayCluster", "r", "spec: {headGroupSpec: {template: "+templateOf("head", 1, "")+"}}")
+	runCases(t, []commandCase{
+		{"its namespace", cluster, database(", namespace: default") + budget, ids, 0, awaits},
+		{"no namespace", cluster, database("") + budget, ids, 0, awaits},
+		{"a known operator adds labels", cluster, ray + budget, ids, 0, awaits},
+		{"another namespace", cluster, database(", namespace: other") + budget, ids, 1, nothing},
+		{"a kind without pods", cluster, doc("monitoring.coreos.com/v1 ServiceMonitor", "m", "") + budget, ids, 1, nothing},
+		{"an existing PDB loses its pods", cluster + pdbDoc("web", "maxUnavailable: 1", 1), database("") + web("api"), ids,
+			1, "^budget-covers-nothing "},
+	})
+}

@@ -73,6 +73,17 @@ var customKinds = map[string]customKind{
 	}},
 }
 
+// podless has the API groups and kinds that charts often contain and for which nobody creates pods.
+var podless = []string{
+	"ServiceMonitor.monitoring.coreos.com", "PodMonitor.monitoring.coreos.com", "Probe.monitoring.coreos.com",
+	"PrometheusRule.monitoring.coreos.com", "cert-manager.io", "external-secrets.io", "networking.istio.io",
+	"security.istio.io", "route.openshift.io", "traefik.io",
+}
+
+func createsNoPods(gvk schema.GroupVersionKind) bool {
+	return slices.Contains(podless, gvk.Group) || slices.Contains(podless, gvk.GroupKind().String())
+}
+
 // customWorkload returns nil for an object without known pod templates.
 func (c *Contents) customWorkload(p piece) (*Workload, error) {
 	gk := schema.FromAPIVersionAndKind(p.version, p.kind).GroupKind()

@@ -25,7 +25,10 @@ type Manifest struct {
 	Claims []*v1.PersistentVolumeClaim
 
 	others Contents
-	kinds  map[namespacedKind]bool // of the objects that create no pods
+	// operated has the namespaces in which an operator may create pods for the manifest's custom
+	// resources. The key "" stands for all, since a resource without a namespace may be cluster-wide.
+	operated map[string]bool
+	kinds    map[namespacedKind]bool // of the objects that create no pods
 
 	unsupported, untargeted, idleHooks, replacedHooks, lingeringHooks tally
 	installHooks, upgradeHooks                                        tally // that are left out
@@ -46,6 +49,7 @@ type ManifestOptions struct {
 // workload or autoscaler.
 func ReadManifest(names []string, o ManifestOptions) (*Manifest, error) {
 	m := &Manifest{others: Contents{Namespace: o.Namespace, validation: rejectNothing}, kinds: map[namespacedKind]bool{}}
+	m.operated = map[string]bool{}
 	if o.Validate {
 		m.others.validation = rejectUnknown
 	}
@@ -111,15 +115,17 @@ func (m *Manifest) add(p piece) error {
 		return nil
 	}
 	gvk := schema.FromAPIVersionAndKind(p.version, p.kind)
+	stated := strings.Trim(string(lookUp(p.json, "metadata.namespace")), `"`)
 	hasPods := bytes.Contains(p.json, []byte(`"containers":[`)) && p.kind != "ControllerRevision"
 	unknown := !scheme.Scheme.Recognizes(gvk) && byVersion(gvk) == nil && !strings.HasSuffix(gvk.Group, ".k8s.io")
 	switch builtin := scheme.Scheme.IsGroupRegistered(gvk.Group); {
 	case builtin && (hasPods || unknown && m.others.validation == rejectUnknown):
 		return fmt.Errorf("%v: no kind %q in version %q: check apiVersion and kind", p.at, p.kind, p.version)
-	case unknown:
+	case unknown && !createsNoPods(gvk):
 		m.unsupported.add(p.kind)
+		m.operated[stated] = true
 	}
-	namespace := cmp.Or(strings.Trim(string(lookUp(p.json, "metadata.namespace")), `"`), m.others.Namespace, metav1.NamespaceDefault)
+	namespace := cmp.Or(stated, m.others.Namespace, metav1.NamespaceDefault)
 	if p.kind == "Namespace" {
 		namespace = name
 	}
@@ -130,6 +136,14 @@ func (m *Manifest) add(p piece) error {
 // Has reports whether the manifest has an object of a kind that creates no pods, in a namespace
 // or, for "", anywhere. A Namespace is in itself.
 func (m *Manifest) Has(kind, namespace string) bool { return m.kinds[namespacedKind{namespace, kind}] }
+
+// Operates reports whether an operator may create pods in the namespace for one of the manifest's
+// objects, with labels that the manifest does not show.
+func (m *Manifest) Operates(namespace string) bool {
+	return m.operated[""] || m.operated[namespace] || slices.ContainsFunc(m.Workloads, func(w *Workload) bool {
+		return w.Namespace == namespace && w.Templates[0].Role != ""
+	})
+}
 
 // Warnings say what of the manifest was passed over.
 func (m *Manifest) Warnings() []string {

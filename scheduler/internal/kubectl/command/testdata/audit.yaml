@@ -42,6 +42,8 @@ items:
 - metadata: {namespace: shop, name: nobody}
   spec: {minAvailable: 1, selector: {matchLabels: {app: nosuch}}}
   status: {expectedPods: 0}
+- metadata: {namespace: shop, name: database, ownerReferences: [{apiVersion: db.example.com/v1, kind: Database, name: orders, uid: o1}]}
+  spec: {minAvailable: 1, selector: {matchLabels: {database: orders}}}
 - metadata: {namespace: shop, name: second}
   spec: {maxUnavailable: 1, selector: {matchLabels: {tier: front}}}
   status: {currentHealthy: 2, desiredHealthy: 1, disruptionsAllowed: 1, expectedPods: 2}
