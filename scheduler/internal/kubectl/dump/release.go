@@ -62,11 +62,12 @@ func (m *Manifest) releaseOf(hook *Workload, c *Contents) (chart []*Workload, in
 		}
 	}
 	add := func(x metav1.Object, kind, name string) {
-		inChart := slices.ContainsFunc(chart, func(w *Workload) bool {
-			return w.Kind == kind && w.Namespace == x.GetNamespace() && w.Name == name
-		})
-		labelled := release != "" && x.GetNamespace() == hook.Namespace && releaseName(x) == release
-		if kind != "Job" && (inChart || labelled) {
+		itsRelease := releaseName(x)
+		belongs := func(w *Workload) bool {
+			return w.Namespace == x.GetNamespace() &&
+				(w.Kind == kind && w.Name == name || itsRelease != "" && itsRelease == releaseName(w.Object))
+		}
+		if kind != "Job" && slices.ContainsFunc(chart, belongs) {
 			installed = append(installed, x)
 		}
 	}
