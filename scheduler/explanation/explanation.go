@@ -207,7 +207,7 @@ type MinPriority struct {
 	Found bool `json:"found"`
 	// Reason says why none is.
 	Reason string `json:"reason,omitempty"`
-	// Priority is the lowest that is.
+	// Priority is the lowest that is, among those that a PriorityClass can have.
 	Priority int32     `json:"priority,omitempty"`
 	Decision *Decision `json:"decision,omitempty"`
 }

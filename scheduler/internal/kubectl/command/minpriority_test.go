@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -10,6 +11,9 @@ import (
 	"example.com/preemption/internal/testkit/golden"
 	"example.com/preemption/scheduler/explanation"
 )
+
+// belowSystemClass has the next lower priority that a class can have.
+var belowSystemClass = map[int32]int32{2_000_001_000: 2_000_000_000, 2_000_000_000: 1_000_000_000}
 
 // The lowest priority is one: the pod gets a node with it, and none with one
 // less.
@@ -42,7 +46,7 @@ func TestMinPriorityIsMinimal(t *testing.T) {
 		m := e.MinPriority
 		if !m.Found {
 			none++
-			if code, _ := explain("--what-if", fmt.Sprintf("priority=%d", math.MaxInt32)); code != ExitNo {
+			if code, _ := explain("--what-if", "priority=2000001000"); code != ExitNo {
 				t.Errorf("%s: there is a priority that gets it a node", c.Name)
 			}
 			continue
@@ -53,8 +57,9 @@ func TestMinPriorityIsMinimal(t *testing.T) {
 			t.Errorf("%s: with priority %d: %s %s, want %s %s", c.Name, m.Priority, with.Outcome, with.Node, m.Decision.Outcome, m.Decision.Node)
 		}
 		if m.Priority > math.MinInt32 {
-			if code, e := explain("--what-if", fmt.Sprintf("priority=%d", m.Priority-1)); code != ExitNo {
-				t.Errorf("%s: %s with priority %d, less than %d", c.Name, e.Outcome, m.Priority-1, m.Priority)
+			lower := cmp.Or(belowSystemClass[m.Priority], m.Priority-1)
+			if code, e := explain("--what-if", fmt.Sprintf("priority=%d", lower)); code != ExitNo {
+				t.Errorf("%s: %s with priority %d, less than %d", c.Name, e.Outcome, lower, m.Priority)
 			}
 		}
 	}
@@ -79,4 +84,16 @@ func TestMinPriorityAboveNominated(t *testing.T) {
 			t.Errorf("%s: %s%s", pod, stdout, stderr)
 		}
 	}
+}
+
+func TestMinPriorityIsThatOfAClass(t *testing.T) {
+	var cases []commandCase
+	for victim, want := range map[int]string{
+		999_999_999: "1000000000: ", 1_000_000_000: "2000000000: .*only system-", 2_000_000_000: "2000001000: ",
+		2_000_001_000: "none: it would have to outrank",
+	} {
+		cluster := nodeDoc("a1") + podDoc("agent-1", "Job", "a1", victim, 1, "") + doc("v1 Pod", "p", podSpec(0, 4, ""))
+		cases = append(cases, commandCase{fmt.Sprint(victim), cluster, "", "explain p --min-priority", 1, "node:\n  " + want})
+	}
+	runCases(t, cases)
 }

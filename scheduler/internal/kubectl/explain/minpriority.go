@@ -7,12 +7,14 @@ import (
 	"math"
 	"slices"
 
+	"k8s.io/kubernetes/pkg/apis/scheduling"
+
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
-// MinPriority finds the lowest priority at which the pod would get a node.
+// MinPriority finds the lowest priority of a possible class at which the pod would get a node.
 //
 // Between two priorities of others that follow each other the decision is the
 // same, so one priority of each such range is tried, from the lowest up. That
@@ -31,6 +33,10 @@ func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Po
 			return nil, err
 		}
 		if r.Outcome == preemption.OutcomeFits || r.Outcome == preemption.OutcomePreempt {
+			if priority > systemNodeCritical {
+				return &explanation.MinPriority{Reason: "it would have to outrank pods of the class " +
+					"system-node-critical, and no PriorityClass can"}, nil
+			}
 			d := decision(r)
 			return &explanation.MinPriority{Found: true, Priority: priority, Decision: &d}, nil
 		}
@@ -51,7 +57,7 @@ func thresholds(s *situation.Situation) []int32 {
 	set := map[int32]bool{math.MinInt32: true}
 	above := func(priority int32) {
 		if priority < math.MaxInt32 {
-			set[priority+1] = true
+			set[ofAClass(priority+1)] = true
 		}
 	}
 	groups := preemption.NewGroups(s.State.PodGroups, s.State.CompositePodGroups)
@@ -68,4 +74,18 @@ func thresholds(s *situation.Situation) []int32 {
 		}
 	}
 	return slices.Sorted(maps.Keys(set))
+}
+
+const systemNodeCritical = scheduling.SystemCriticalPriority + 1000
+
+// ofAClass rounds a priority up to one that a PriorityClass can have, if there is one. Above the
+// range of custom classes there are only the two system classes.
+func ofAClass(priority int32) int32 {
+	switch {
+	case priority <= scheduling.HighestUserDefinablePriority || priority > systemNodeCritical:
+		return priority
+	case priority <= scheduling.SystemCriticalPriority:
+		return scheduling.SystemCriticalPriority
+	}
+	return systemNodeCritical
 }

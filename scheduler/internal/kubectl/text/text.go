@@ -259,7 +259,7 @@ func (p *Printer) minPriority(w *writer, r *explain.Report) {
 		w.paragraph("  ", fmt.Sprintf("%d: %s", m.Priority, inShort(*m.Decision)), plain)
 	}
 	if m.Found && m.Priority > highestUserPriority {
-		w.paragraph("  ", fmt.Sprintf("(above %d, the highest of user-defined classes)", highestUserPriority), plain)
+		w.paragraph("  ", "(only system-cluster-critical and system-node-critical have such a priority)", plain)
 	}
 }
 

@@ -81,4 +81,5 @@ warnings:
 - 'where the victims would go: shop/search-2 to node-a; nowhere: kube-system/logs-node-c;
   evictions that they cause in turn: 1'
 - 'the replacement of kube-system/logs-node-c stays pending: 0/4 nodes are available:
-  1 Insufficient cpu, 3 node(s) were not the pod''s target node'
+  1 Insufficient cpu, 3 node(s) were not the pod''s target node; the pod requests
+  1 cpu, but the nodes that lack it have at most 500m free'
