@@ -74,7 +74,8 @@ type Explanation struct {
 	// taken away or the node is a candidate, those with every pod in place.
 	Statuses map[string]string `json:"statuses"`
 	// Details maps nodes to what their status does not say: the taint that is not
-	// tolerated, the pods that hold the room or a port, the pod that repels, the skew.
+	// tolerated, the label or expression that is not matched, the pods that hold the room
+	// or a port, the pod that repels, the skew.
 	Details map[string]string `json:"details,omitempty"`
 	// WaitsFor are the terminating pods that the pod waits for.
 	WaitsFor []Terminating `json:"waitsFor,omitempty"`

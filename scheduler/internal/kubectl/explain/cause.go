@@ -60,7 +60,7 @@ func causeOf(ctx context.Context, s *situation.Situation, r *Report) (string, er
 func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout) (string, error) {
 	pod := x.Preemptor
 	if node := situation.PinnedTo(pod); node != "" {
-		return join(append([]string{rejectedByKubelet(x, node)}, shortfalls(s, x)...)...), nil
+		return join(slices.Concat([]string{rejectedByKubelet(x, node)}, selectors(x), shortfalls(s, x))...), nil
 	}
 	event, err := message(s, x)
 	if err != nil {
@@ -81,7 +81,7 @@ func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout)
 		return "", err
 	}
 	blocked, err := roll.blocks(s, x)
-	return join(slices.Concat(parts, details, []string{blocked}, shortfalls(s, x))...), err
+	return join(slices.Concat(parts, details, []string{blocked}, selectors(x), shortfalls(s, x))...), err
 }
 
 func rejectedByKubelet(x *preemption.Examination, node string) string {

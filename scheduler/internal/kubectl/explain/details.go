@@ -23,8 +23,10 @@ func details(s *situation.Situation, r *Report) (map[string]string, error) {
 	}
 	for i := range r.Examination.Nodes {
 		n := &r.Examination.Nodes[i]
-		switch volumes := volumeDetail(s, r.Pod, n); {
+		switch volumes, selector := volumeDetail(s, r.Pod, n), unmatched(r.Pod, n); {
 		case n.Filter.Fits():
+		case selector != "":
+			m[n.Node.Name] = selector
 		case volumes != "":
 			m[n.Node.Name] = volumes
 		case held[n.Node] != "":
