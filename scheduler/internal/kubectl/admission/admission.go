@@ -199,7 +199,8 @@ func (a *admission) namespace() error {
 	}
 	ns := dump.Find(all, "", a.pod.Namespace)
 	if ns == nil {
-		a.note("there is no namespace %s yet: what it may say about nodes was not applied", a.pod.Namespace)
+		a.note("namespace %s does not exist: it is assumed to be created without a Pod Security level, "+
+			"a quota or a default node selector", a.pod.Namespace)
 		return nil
 	}
 	for _, key := range []string{nodeSelectorAnnotation, openShiftAnnotation} {

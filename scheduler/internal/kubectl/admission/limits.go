@@ -20,7 +20,8 @@ func (a *admission) ranges() []*v1.LimitRange {
 }
 
 func (a *admission) limitDefaults() error {
-	if len(a.contents.LimitRanges) == 0 && slices.ContainsFunc(a.pod.Spec.Containers, incomplete) {
+	if len(a.contents.LimitRanges) == 0 && slices.ContainsFunc(a.pod.Spec.Containers, incomplete) &&
+		!a.contents.Complete() {
 		a.missing("LimitRanges", "a container that requests no cpu or no memory requests none, as if its namespace had no default")
 	}
 	return a.eachRange(limitranger.PodMutateLimitFunc)

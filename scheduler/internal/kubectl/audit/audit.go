@@ -64,7 +64,7 @@ func Run(c *dump.Contents, m *dump.Manifest, now time.Time,
 	if len(c.Cluster.PriorityClasses) == 0 && !c.Live {
 		out.Warnings = append(out.Warnings, "no PriorityClasses in the input: what is about them was not looked at")
 	}
-	if len(c.Cluster.PodDisruptionBudgets) == 0 && !c.Live {
+	if len(c.Cluster.PodDisruptionBudgets) == 0 && !c.Complete() {
 		out.Warnings = append(out.Warnings, "no PodDisruptionBudgets in the input: pods are taken to have none")
 	}
 	return out

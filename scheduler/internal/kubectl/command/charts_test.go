@@ -14,7 +14,7 @@ func TestHelmHooks(t *testing.T) {
 	running := nodeDoc("a1") + workloadDoc("Job", "migrate", "", templateOf("migrate", 3, "")) + podDoc("migrate-a", "Job", "a1", 100, 3, "")
 	var cases []commandCase
 	for _, event := range []string{"test", "test-success", "pre-delete", "'pre-rollback, post-delete'"} {
-		cases = append(cases, commandCase{strings.ReplaceAll(event, ",", ""), fullNodes, web + hook(event), "simulate", 0, `^1 pod started, 0 evicted.*left out: 1 \(Job migrate\)`})
+		cases = append(cases, commandCase{strings.ReplaceAll(event, ",", ""), fullNodes, web + hook(event), "simulate", 0, `^1 pod started, 0 evicted`})
 	}
 	runCases(t, append(cases, []commandCase{
 		{"install and rollback", fullNodes, web + hook("'post-install,post-rollback'"), "simulate", 0, "^2 pods started, 1 evicted"},

@@ -11,13 +11,11 @@ func TestNotes(t *testing.T) {
 		"schedulingGroup":{"podGroupName":"g"},
 		"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"topologyKey":"zone","namespaceSelector":{"matchLabels":{"a":"b"}}}]}},
 		"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"c"}}],"containers":[{"name":"a"}]}}`
-	input := oneNode + pending + podJSON("lost", `{"nodeName":"n9"}`) + `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s"}}` +
+	input := oneNode + pending + podJSON("lost", `{"nodeName":"n9"}`) +
 		`{"apiVersion":"policy/v2","kind":"PodDisruptionBudget","metadata":{"name":"b"}}`
 	_, stdout, stderr := run([]byte(input), "explain", "-f", "-", "p")
 	for _, want := range []string{
-		"no answer depends on them: 1 (v1 Secret)",
 		"passed over because their API version is not supported: policy/v2 PodDisruptionBudget",
-		"no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected",
 		"no Namespaces in the input: affinity terms that select namespaces see no label but their names",
 		"1 pod is on a node that the input does not have, and does not count",
 		"no PersistentVolumeClaims in the input: volumes are ignored",

@@ -80,7 +80,7 @@ func (o *simulateOptions) run(ctx context.Context) error {
 		return err
 	}
 	o.policy.apply(s)
-	if o.namespace() != "" {
+	if o.namespace() != "" && !o.hasManifest() { // -n is the namespace of a manifest's objects
 		s.Note("-n does not narrow the answer, which covers all namespaces; explain --all-pending -n shows one")
 	}
 	plan, err := o.plan(s, cs, o.defaultNamespace())

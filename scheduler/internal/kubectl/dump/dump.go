@@ -58,6 +58,7 @@ type Contents struct {
 	// unread maps the resources that could not be listed to the cause.
 	unread     map[string]error
 	validation validation
+	complete   bool // judged before a manifest adds its objects
 
 	skippedDirs, foreignFiles, otherFiles, skippedLines, changed tally
 }
@@ -72,7 +73,7 @@ func (c *Contents) Files(names []string, recursive bool, stdin io.Reader) error 
 			return err
 		}
 	}
-	c.seen = nil
+	c.seen, c.complete = nil, c.looksComplete()
 	return l.scanner.pages.check()
 }
 
@@ -84,6 +85,21 @@ func (c *Contents) Read(r io.Reader, source string) error {
 
 func (c *Contents) loader() *loader {
 	return &loader{scanner: scanner{kept: fieldsKept, pages: pages{}, emit: c.add}, contents: c}
+}
+
+// Complete reports whether a kind without objects can be taken to have none in the cluster.
+func (c *Contents) Complete() bool { return c.Live || c.complete }
+
+// looksComplete guesses, because a dump does not say which kinds were asked for. It counts as made
+// by the documented command if it has Namespaces, PriorityClasses and the workloads of its pods.
+func (c *Contents) looksComplete() bool {
+	needsWorkload := func(p *v1.Pod) bool {
+		owner := metav1.GetControllerOfNoCopy(p)
+		return owner != nil && owner.Kind != "Node"
+	}
+	workloads := len(c.Deployments) + len(c.DaemonSets) + len(c.StatefulSets) + len(c.Jobs)
+	return len(c.Plugins.Namespaces) > 0 && len(c.Cluster.PriorityClasses) > 0 &&
+		(workloads > 0 || !slices.ContainsFunc(c.Cluster.Pods, needsWorkload))
 }
 
 // OtherKinds lists the kinds of the objects that no answer depends on.

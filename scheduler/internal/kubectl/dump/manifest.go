@@ -154,7 +154,6 @@ func (m *Manifest) Warnings() []string {
 	}{
 		{m.unsupported, "objects of unknown kinds in the manifest, whose pods (if any) are not modelled"},
 		{m.untargeted, "HorizontalPodAutoscalers whose workload is neither in the manifest nor in the input"},
-		{m.idleHooks, "hooks for tests, deletion, rollback or failure, which are left out"},
 		{m.installHooks, "the Helm release exists, so this counts as an upgrade and its install hooks are left out"},
 		{m.upgradeHooks, "no workload of the Helm release exists, so this counts as an installation and its " +
 			"upgrade hooks are left out (Argo CD would run them)"},

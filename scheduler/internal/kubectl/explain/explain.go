@@ -106,6 +106,9 @@ func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*R
 		}
 	}
 	e.Victims = victimsOf(s, x.Victims, violations(x))
+	if len(e.Victims) > 0 {
+		s.NoteMissingBudgets()
+	}
 	e.FitNodes = []string{}
 	for _, n := range x.FitNodes {
 		e.FitNodes = append(e.FitNodes, n.Name)

@@ -37,6 +37,9 @@ func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Po
 				return &explanation.MinPriority{Reason: "it would have to outrank pods of the class " +
 					"system-node-critical, and no PriorityClass can"}, nil
 			}
+			if r.Outcome == preemption.OutcomePreempt {
+				s.NoteMissingBudgets()
+			}
 			d := decision(r)
 			return &explanation.MinPriority{Found: true, Priority: priority, Decision: &d}, nil
 		}

@@ -65,6 +65,7 @@ func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*ex
 	if !lasts {
 		e.Protection = append(e.Protection, protection(s, e, pod, unit)...)
 	}
+	s.NoteMissingBudgets()
 	e.Warnings = append(e.Warnings, s.Notes...)
 	return e, nil
 }

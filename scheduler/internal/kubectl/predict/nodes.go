@@ -47,6 +47,7 @@ func (m *Model) disturbNodes() error {
 		s.Note("failed nodes are tainted at the start; a real cluster takes about a minute to notice, and limits the rate at which it taints nodes")
 	}
 	if len(s.Drained)+len(s.Failed) > 0 {
+		s.NoteMissingBudgets()
 		return s.Contents.Require("poddisruptionbudgets")
 	}
 	return nil

@@ -1,6 +1,7 @@
 package predict
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -8,19 +9,49 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// noteUncertain says what was assumed or left out that bears on this outcome.
-func (m *Model) noteUncertain(r *simulate.Report) {
+// noteSimplifications names the model's choice of nodes and its turns for hooks, if they can change
+// the answer. If every pod found free capacity, one more simulation tries it without them.
+func (m *Model) noteSimplifications(ctx context.Context, r *simulate.Report) error {
 	s := m.situation
+	sampled := len(s.Cluster.Nodes()) > 100 && m.cycles > 0
+	inTurn := slices.ContainsFunc(r.Pods, func(p simulate.PodReport) bool { return p.Succeeded })
+	matter := contended(r)
+	if !matter && (m.ties > 0 || inTurn) {
+		other, err := m.replay(ctx, order{apply: withoutSimplifications}, r)
+		matter = err != nil || contended(other) // it may need objects that the answer itself does not
+	}
+	if !matter {
+		return nil
+	}
 	if m.ties > 0 {
 		s.Note("placements with several equally good nodes, among which kube-scheduler picks at random: %d", m.ties)
 	}
-	if len(s.Cluster.Nodes()) > 100 && m.cycles > 0 {
+	if sampled {
 		s.Note("all nodes were compared; above 100 nodes kube-scheduler compares a sample, and may choose other nodes and victims")
 	}
+	if inTurn {
+		s.Note("hooks, and CronJobs of different schedules, are assumed to run in turn, and each to finish")
+	}
+	return context.Cause(ctx)
+}
+
+// withoutSimplifications decides ties the other way, and runs all Jobs at once and for ever.
+func withoutSimplifications(m *Model, _ *simulate.Report) {
+	m.lastOfEquals, m.PendingStage = true, 0
+	for i, w := range m.Workloads {
+		changed := *w // the plan shares w
+		changed.Stage, changed.Job.Finishes, changed.Job.Required = 0, false, false
+		m.Workloads[i] = &changed
+	}
+}
+
+// noteUncertain says what was assumed or left out that bears on this outcome.
+func (m *Model) noteUncertain(r *simulate.Report) {
+	s := m.situation
 	for _, p := range r.Pods {
 		m.notePod(&p)
 	}
-	if m.plan.Replicas() > 0 && !s.Contents.Live && len(s.Contents.ResourceQuotas) == 0 {
+	if m.plan.Replicas() > 0 && len(s.Contents.ResourceQuotas) == 0 && !s.Contents.Complete() {
 		s.Note("no ResourceQuotas in the input: new pods are admitted as if there were none")
 	}
 	m.noteObjectCounts()
@@ -34,9 +65,6 @@ func (m *Model) notePod(p *simulate.PodReport) {
 	isNew := s.Cluster.Pod(p.Pod.Namespace, p.Pod.Name) == nil
 	if isNew && p.Arrived == 0 && p.Workload != nil && !m.plan.Applies(p.Workload) {
 		s.Note("%s lacks pods, and nothing in the input refuses them: they are assumed to be created now", m.plan.KeyOf(p.Pod))
-	}
-	if p.Succeeded {
-		s.Note("hooks, and CronJobs of different schedules, are assumed to run in turn, and each to finish")
 	}
 	if p.State == simulate.Pending && s.MinRunTime() > 0 {
 		s.Note("pods that minRunTime holds back are shown as pending; they may preempt within %v", s.MinRunTime())

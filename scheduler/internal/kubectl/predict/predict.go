@@ -30,13 +30,14 @@ type Model struct {
 	// Observe, if set, sees each scheduling cycle.
 	Observe func(simulate.Decision) error
 
-	situation *situation.Situation
-	index     *workload.Index
-	plan      *workload.Plan
-	held      func(*preemption.Pod) bool // pending pods that take no part
-	lost      map[string]bool            // nodes whose kubelets do not answer
-	cycles    int
-	ties      int
+	situation    *situation.Situation
+	index        *workload.Index
+	plan         *workload.Plan
+	held         func(*preemption.Pod) bool // pending pods that take no part
+	lost         map[string]bool            // nodes whose kubelets do not answer
+	cycles       int
+	ties         int
+	lastOfEquals bool // decides ties, instead of the first
 }
 
 func newModel(s *situation.Situation, index *workload.Index, held func(*preemption.Pod) bool) (*Model, error) {
@@ -164,6 +165,9 @@ func (m *Model) Run(ctx context.Context) (*simulate.Report, error) {
 	if err := m.findRaces(ctx, r); err != nil {
 		return nil, err
 	}
+	if err := m.noteSimplifications(ctx, r); err != nil {
+		return nil, err
+	}
 	m.noteUncertain(r)
 	for i := range r.Pods {
 		if r.Pods[i].Succeeded { // the answer for it is that it runs
@@ -208,6 +212,9 @@ func (m *Model) condition(p *preemption.Pod) (c simulate.Condition) {
 func (m *Model) decided(d simulate.Decision) error {
 	s := m.situation
 	m.cycles++
+	if d.Outcome() == preemption.OutcomePreempt {
+		s.NoteMissingBudgets()
+	}
 	s.Progress(fmt.Sprintf("simulating: scheduling cycle %d, at %v", m.cycles, d.At))
 	for _, p := range d.Pods {
 		if err := s.Require(p, d.Outcome()); err != nil {
@@ -244,6 +251,9 @@ func (m *Model) choose(c *preemption.Cluster, p *preemption.Pod, feasible iter.S
 	}
 	if len(best) > 1 {
 		m.ties++
+	}
+	if m.lastOfEquals {
+		slices.Reverse(best)
 	}
 	// Chance decides among equals, so a node where the pod would never start must not go unseen.
 	if n, _ := m.Ledger.Obstructed(c, p, best); n != nil {

@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -37,17 +38,11 @@ func (s *Situation) notes() []string {
 	if s.devicesKnown && slices.ContainsFunc(c.Cluster.Pods, func(p *v1.Pod) bool { return p.Spec.NodeName != "" && !kube.Finished(p) && !s.Plugins.KnowsDevices(p) }) {
 		note("ResourceClaims of running pods are missing from the input: their devices count as free")
 	}
-	if other := c.OtherKinds(); len(other) > 0 {
-		note("kinds passed over because no answer depends on them: %d (%.200s)", len(other), strings.Join(other, ", "))
-	}
-	if n := onlyNamespace(c.Cluster.Pods); n != "" && !c.Live {
+	if n := onlyNamespace(c.Cluster.Pods); n != "" && !c.Live && n != metav1.NamespaceSystem { // as in a new cluster
 		note("all pods of the input are of namespace %s: was it dumped without -A? Missing pods make nodes look emptier", n)
 	}
 	if names := defaultClasses(c.Cluster.PriorityClasses); len(names) > 1 {
 		note("%d PriorityClasses are the global default (%s): the one of the smallest value holds", len(names), strings.Join(names, ", "))
-	}
-	if len(c.Cluster.PodDisruptionBudgets) == 0 && !c.Live {
-		note("no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected")
 	}
 	if len(c.Plugins.Namespaces) == 0 && s.selectsNamespaces {
 		note("no Namespaces in the input: affinity terms that select namespaces see no label but their names")
@@ -71,6 +66,13 @@ func (s *Situation) notes() []string {
 		notes = append(notes, w.String())
 	}
 	return notes
+}
+
+// NoteMissingBudgets is for answers that evict pods. No other answer depends on PDBs.
+func (s *Situation) NoteMissingBudgets() {
+	if len(s.Contents.Cluster.PodDisruptionBudgets) == 0 && !s.Contents.Complete() {
+		s.Note("no PodDisruptionBudgets in the input: victims are chosen as if none of them was protected")
+	}
 }
 
 // NotesOn says what of the pod's needs was not, or not fully, looked at.
@@ -141,7 +143,7 @@ func (l *Ledger) Ignored(pod *preemption.Pod) (notes []string) {
 			missing = append(missing, kind)
 		}
 	}
-	if slices.Sort(missing); len(missing) > 0 {
+	if slices.Sort(missing); len(missing) > 0 && !s.Contents.Complete() {
 		notes = append(notes, "no "+strings.Join(missing, ", no ")+" in the input: the answer may be wrong for pods with volumes")
 	}
 	return notes
