@@ -30,9 +30,21 @@ type Simulation struct {
 	// Owners had no healthy pod at some time, Budgets fewer than they want.
 	Owners  []OwnerOutages  `json:"owners"`
 	Budgets []BudgetOutages `json:"budgets"`
+	// Degraded are the workloads for which --fail-on-outage fails, by namespace, kind and name.
+	Degraded []DegradedWorkload `json:"degraded,omitempty"`
 	// LeftOut are pending pods that the scheduler does not try.
 	LeftOut  []LeftOut `json:"leftOut,omitempty"`
 	Warnings []string  `json:"warnings,omitempty"`
+}
+
+// A DegradedWorkload ends with fewer running pods than it had before, and fewer than it wants.
+type DegradedWorkload struct {
+	Namespace string `json:"namespace"`
+	Kind      string `json:"kind"` // Pod for a pod without a controller
+	Name      string `json:"name"`
+	Before    int    `json:"before"`  // running pods at the start
+	Running   int    `json:"running"` // at the end
+	Wanted    int    `json:"wanted"`
 }
 
 // SimulationCycle is what repeats: the state at From is that at From plus the

@@ -3,19 +3,22 @@ package command
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"example.com/preemption/scheduler/internal/kubectl/explain"
 	"example.com/preemption/scheduler/internal/kubectl/live"
+	"example.com/preemption/scheduler/internal/kubectl/terminal"
 )
 
 type simulateOptions struct {
 	*source
 	policy
-	whatIf []string
-	steps  bool
+	whatIf       []string
+	steps        bool
+	failOnOutage bool
 }
 
 const simulateHelp = `Predict what happens next: which pods are evicted, where their replacements run,
@@ -31,7 +34,8 @@ itself, or after a simulated day.
 Exit codes: 0 if the pods asked about run at the end (the manifest's, else those that
 are pending or yet to be created, and those of drained or failed nodes), 1 if one
 does not, a drain is blocked or the cluster never settles, 2 on errors, 3 if the
-scheduler tries none.`
+scheduler tries none. With --fail-on-outage it is also 1 if any workload ends with
+fewer running pods than it had before, and fewer than it wants.`
 
 func newSimulate(streams genericiooptions.IOStreams) *cobra.Command {
 	o := &simulateOptions{source: newSource(streams)}
@@ -45,6 +49,9 @@ func newSimulate(streams genericiooptions.IOStreams) *cobra.Command {
   # What happens if I create this
   kubectl preemption simulate --pod-file deployment.yaml --replicas 3
 
+  # For a pipeline: fail if this takes pods from any workload for good
+  kubectl preemption simulate --pod-file deployment.yaml --fail-on-outage
+
   # What a drain would do
   kubectl preemption simulate --what-if "node worker-1=drain"`,
 		Args: cobra.NoArgs,
@@ -57,6 +64,8 @@ func newSimulate(streams genericiooptions.IOStreams) *cobra.Command {
 	o.addReplicasFlag(cmd)
 	addWhatIfFlag(cmd, &o.whatIf)
 	cmd.Flags().BoolVar(&o.steps, "steps", false, "Print the whole time line, and how each pod ends.")
+	cmd.Flags().BoolVar(&o.failOnOutage, "fail-on-outage", false,
+		"Exit with 1 if any workload ends with fewer running pods than it had before, and fewer than it wants.")
 	o.addPolicyFlags(cmd)
 	o.addSchedulerFlag(cmd)
 	o.addFlags(cmd, false, "wide (with a table of the evictions), name (of the pods that are evicted), json, yaml, jsonpath=..., go-template=... and the others of kubectl")
@@ -102,6 +111,12 @@ func (o *simulateOptions) run(ctx context.Context) error {
 	switch err := out.print(x.Simulation, victims, withProblems(x.Warnings, x.Consequences), func() error { return printer.Simulation(ctx, x) }); {
 	case err != nil:
 		return err
+	case o.failOnOutage && len(x.Degraded) > 0:
+		for _, w := range x.Degraded {
+			fmt.Fprintln(o.ErrOut, terminal.Line(fmt.Sprintf("Outage: the running pods of %s %s/%s fall from %d to %d, "+
+				"and it wants %d.", w.Kind, w.Namespace, w.Name, w.Before, w.Running, w.Wanted)))
+		}
+		return errNo
 	case x.NoneTried:
 		return errNotTried
 	case !x.AllRun:

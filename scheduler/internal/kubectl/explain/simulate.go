@@ -47,6 +47,7 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 		x.Pods[i].Cause = why[keyOf(r.Pods[i].Pod)]
 	}
 	x.Consequences, x.LeftOut = consequences(s, plan, r, why), leftOut(s, m.LeftOut)
+	x.Degraded = m.Degraded(r)
 	q := Queue{Plan: plan}
 	if s.Manifest == nil {
 		q.Wanted = func(*preemption.Pod) bool { return true }
