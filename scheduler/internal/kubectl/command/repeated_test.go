@@ -16,6 +16,7 @@ func TestSeveralPodFiles(t *testing.T) {
 		{"capacity", emptyNodes, web, "capacity" + first, 2, "exactly one pod template"},
 		{"the later object wins", emptyNodes, deployment("big", 1), "simulate" + first, 0, "^1 pod started"},
 		{"a missing file", emptyNodes, web, "simulate --pod-file nowhere", 2, `"nowhere" does not exist`},
+		{"an empty file", emptyNodes, "\n", "simulate" + first, 2, "-: want a pod or workload, found no objects"},
 		{"an empty value", emptyNodes, "", "simulate --pod-file=", 0, "^0 pods started"},
 	})
 }

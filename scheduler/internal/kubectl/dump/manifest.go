@@ -60,14 +60,16 @@ func ReadManifest(names []string, o ManifestOptions) (*Manifest, error) {
 		return m.add(p)
 	}}
 	for _, name := range names {
+		last = ""
 		if err := l.load(name); err != nil {
 			return nil, err
+		}
+		if last == "" { // as when helm template has failed
+			return nil, fmt.Errorf("%s: want a pod or workload, found no objects", name)
 		}
 	}
 	m.resolveTemplates()
 	switch name := strings.Join(names, ", "); {
-	case last == "":
-		return nil, fmt.Errorf("%s: want a pod or workload, found no objects", name)
 	case len(m.Workloads) > 0 || len(m.others.Autoscalers) > 0 || o.PodsOptional:
 	case m.idleHooks.n > 0:
 		return nil, fmt.Errorf("%s: want a pod or workload to install; these hooks are left out: %v", name, m.idleHooks)
