@@ -51,6 +51,7 @@ func TestLive(t *testing.T) {
 	}
 	t.Run("admission", c.compareAdmission)
 	t.Run("refusals", c.compareRefusals)
+	t.Run("server-side apply", c.compareServerSideApply)
 }
 
 // compareRefusals predicts that Pod Security refuses a workload's pods, and then reads that from
