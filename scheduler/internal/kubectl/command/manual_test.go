@@ -1,22 +1,63 @@
 package command
 
 import (
+	"bytes"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
-// The run that the manual shows is a real one.
+// prompt matches a command of the manual, with all lines up to the next command or the block's end.
+var prompt = regexp.MustCompile("(?m)^\\$ (.*)\n((?:[^$`\n].*\n|\n)*)")
+
+// The runs that the manual shows are real ones, with the files that it shows by cat.
 func TestManualExample(t *testing.T) {
-	readme, err := os.ReadFile(docsFile)
+	file, err := filepath.Abs(docsFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	code, stdout, stderr := run(nil, "explain", "--example")
-	if code != ExitYes {
-		t.Fatal(stderr)
+	manual, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if !strings.Contains(string(readme), "$ kubectl preemption explain --example\n"+stdout+"```\n") {
-		t.Errorf("docs/kubectl.md does not show:\n%s", stdout)
+	t.Chdir(t.TempDir())
+	t.Setenv("COLUMNS", "116")
+	var codes []int
+	fresh := prompt.ReplaceAllFunc(manual, func(shown []byte) []byte {
+		parts := prompt.FindSubmatch(shown)
+		line := string(parts[1])
+		if name, isFile := strings.CutPrefix(line, "cat "); isFile {
+			if err := os.WriteFile(name, parts[2], 0o600); err != nil {
+				t.Fatal(err)
+			}
+			return shown
+		}
+		screen := bytes.NewBufferString("$ " + line + "\n")
+		args := shellWords(strings.TrimPrefix(line, "kubectl preemption "))
+		codes = append(codes, Run(t.Context(), args, genericiooptions.IOStreams{Out: screen, ErrOut: screen}))
+		return screen.Bytes()
+	})
+	if diff := cmp.Diff([]int{ExitYes, ExitNo, ExitNo, ExitNo}, codes); diff != "" {
+		t.Errorf("exit codes (-want +got):\n%s", diff)
 	}
+	if *update {
+		if err := os.WriteFile(file, fresh, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	} else if diff := cmp.Diff(string(manual), string(fresh)); diff != "" {
+		t.Errorf("docs/kubectl.md is stale; -update rewrites its output (-shown +printed):\n%s", diff)
+	}
+}
+
+// shellWords splits a line at spaces outside double quotes.
+func shellWords(line string) (words []string) {
+	for _, m := range regexp.MustCompile(`"([^"]*)"|(\S+)`).FindAllStringSubmatch(line, -1) {
+		words = append(words, m[1]+m[2])
+	}
+	return words
 }

@@ -158,11 +158,8 @@ func TestDocumentedCommands(t *testing.T) {
 	}
 	for _, line := range sortedKeys(lines) {
 		line, _, _ = strings.Cut(line, " >")
-		var args []string
-		for _, m := range regexp.MustCompile(`"([^"]*)"|(\S+)`).FindAllStringSubmatch(line, -1) {
-			args = append(args, m[1]+m[2])
-		}
-		if code, stdout, stderr := run(nil, args...); code == ExitError || stdout == "" && line != "explain --all-pending -n team-a -l app=web" {
+		code, stdout, stderr := run(nil, shellWords(line)...)
+		if code == ExitError || stdout == "" && line != "explain --all-pending -n team-a -l app=web" {
 			t.Errorf("kubectl preemption %s: exit code %d: %s%s", line, code, stdout, stderr)
 		}
 	}
