@@ -52,7 +52,7 @@ func TestSimulateFlags(t *testing.T) {
 		evicted     string
 		says        string // in the warnings
 	}{
-		{"nothing pending", fullNode(), nil, ExitYes, "", "no PodDisruptionBudgets"},
+		{"nothing pending", fullNode(), nil, ExitYes, "", "version is not known"},
 		{"all that is pending", fullNode() + pending, nil, ExitYes, "default/new-a default/new-b", ""},
 		{"pod file", fullNode(), []string{"--pod-file", urgent}, ExitYes, "default/new-a default/new-b", ""},
 		{"pod file in the place of a pending pod", fullNode() + pending, []string{"--pod-file", urgent}, ExitYes, "default/new-a default/new-b", ""},
