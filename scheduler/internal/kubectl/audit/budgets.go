@@ -161,7 +161,8 @@ func (a *auditor) awaitsOperator(b *policyv1.PodDisruptionBudget) bool {
 	m := a.manifest
 	applied := m != nil && dump.Find(m.Budgets(), b.Namespace, b.Name) != nil
 	custom := func(o metav1.OwnerReference) bool { return strings.Contains(o.APIVersion, ".") }
-	return b.Spec.Selector != nil && (applied && m.Operates(b.Namespace) || slices.ContainsFunc(b.OwnerReferences, custom))
+	operated := applied && m.Operates(b.Namespace) || slices.ContainsFunc(b.OwnerReferences, custom)
+	return operated && b.Spec.Selector != nil
 }
 
 // neverAllows says why the budget can allow no disruption even if all of its pods

@@ -14,14 +14,17 @@ func TestHelmHooks(t *testing.T) {
 	running := nodeDoc("a1") + workloadDoc("Job", "migrate", "", templateOf("migrate", 3, "")) + podDoc("migrate-a", "Job", "a1", 100, 3, "")
 	var cases []commandCase
 	for _, event := range []string{"test", "test-success", "pre-delete", "'pre-rollback, post-delete'"} {
-		cases = append(cases, commandCase{strings.ReplaceAll(event, ",", ""), fullNodes, web + hook(event), "simulate", 0, `^1 pod started, 0 evicted`})
+		cases = append(cases, commandCase{strings.ReplaceAll(event, ",", ""), fullNodes, web + hook(event),
+			"simulate", 0, `^1 pod started, 0 evicted`})
 	}
 	runCases(t, append(cases, []commandCase{
-		{"install and rollback", fullNodes, web + hook("'post-install,post-rollback'"), "simulate", 0, "^2 pods started, 1 evicted"},
+		{"install and rollback", fullNodes, web + hook("'post-install,post-rollback'"), "simulate", 0,
+			"^2 pods started, 1 evicted"},
 		{"nothing else", fullNodes, hook("test"), "simulate", 2, "hooks are left out: 1"},
 		{"a finished run", ran, web + hook("pre-install"), "simulate", 0, "^2 pods started.*replace their earlier run"},
 		{"a run that hangs", running, web + hook("pre-install"), "simulate", 0, "^2 pods started, 0 evicted"},
-		{"a run that Helm keeps", ran, web + hook("pre-install, helm.sh/hook-delete-policy: hook-failed"), "simulate", 0, "Helm fails unless"},
+		{"a run that Helm keeps", ran, web + hook("pre-install, helm.sh/hook-delete-policy: hook-failed"), "simulate", 0,
+			"Helm fails unless"},
 		{"no hook", ran, web + workloadDoc("Job", "migrate", "", templateOf("migrate", 4, "")), "simulate", 2, "would be refused"},
 	}...))
 }
@@ -101,7 +104,8 @@ func TestBudgetOfAnOperatorsPods(t *testing.T) {
 	const ids = "audit -o jsonpath={.findings[*].id};"
 	const awaits, nothing = "^budget-awaits-operator;", "^budget-covers-nothing;"
 	web := func(app string) string { return workloadDoc("Deployment", "web", "", templateOf(app, 1, "")) }
-	cluster, budget := emptyNodes+web("web")+podDoc("web-a", "Deployment", "a1", 100, 1, ""), pdbDoc("db", "minAvailable: 1", 0)
+	cluster := emptyNodes + web("web") + podDoc("web-a", "Deployment", "a1", 100, 1, "")
+	budget := pdbDoc("db", "minAvailable: 1", 0)
 	database := func(meta string) string { return doc("db.example.com/v1 Database", "db"+meta, "") }
 	ray := doc("ray.io/v1 RayCluster", "r", "spec: {headGroupSpec: {template: "+templateOf("head", 1, "")+"}}")
 	runCases(t, []commandCase{
@@ -109,8 +113,9 @@ func TestBudgetOfAnOperatorsPods(t *testing.T) {
 		{"no namespace", cluster, database("") + budget, ids, 0, awaits},
 		{"a known operator adds labels", cluster, ray + budget, ids, 0, awaits},
 		{"another namespace", cluster, database(", namespace: other") + budget, ids, 1, nothing},
-		{"a kind without pods", cluster, doc("monitoring.coreos.com/v1 ServiceMonitor", "m", "") + budget, ids, 1, nothing},
-		{"an existing PDB loses its pods", cluster + pdbDoc("web", "maxUnavailable: 1", 1), database("") + web("api"), ids,
-			1, "^budget-covers-nothing "},
+		{"a kind without pods", cluster, doc("monitoring.coreos.com/v1 ServiceMonitor", "m", "") + budget,
+			ids, 1, nothing},
+		{"an existing PDB loses its pods", cluster + pdbDoc("web", "maxUnavailable: 1", 1),
+			database("") + web("api"), ids, 1, "^budget-covers-nothing "},
 	})
 }

@@ -42,7 +42,8 @@ func TestRemovedFieldsAreNamed(t *testing.T) {
 	const helm, flux = "annotations: {meta.helm.sh/release-name: shop}", "labels: {" + fluxLabel + "}"
 	const selector = "nodeSelector: {topology.kubernetes.io/zone: a}"
 	installed := func(mark, spec string) string {
-		return emptyNodes + strings.Replace(admittedWeb("Deployment", spec, spec), "name: web}", "name: web, "+mark+"}", 1)
+		return emptyNodes +
+			strings.Replace(admittedWeb("Deployment", spec, spec), "name: web}", "name: web, "+mark+"}", 1)
 	}
 	lastApplied := `annotations: {kubectl.kubernetes.io/last-applied-configuration: '{}'}`
 	web, selecting := webOf("Deployment", plainSpec), specOf("", "", selector)

@@ -93,7 +93,8 @@ func TestMinPriorityIsThatOfAClass(t *testing.T) {
 		2_000_001_000: "none: it would have to outrank",
 	} {
 		cluster := nodeDoc("a1") + podDoc("agent-1", "Job", "a1", victim, 1, "") + doc("v1 Pod", "p", podSpec(0, 4, ""))
-		cases = append(cases, commandCase{fmt.Sprint(victim), cluster, "", "explain p --min-priority", 1, "node:\n  " + want})
+		cases = append(cases,
+			commandCase{fmt.Sprint(victim), cluster, "", "explain p --min-priority", 1, "node:\n  " + want})
 	}
 	runCases(t, cases)
 }

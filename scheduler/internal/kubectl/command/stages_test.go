@@ -48,7 +48,8 @@ func TestHooksRunInTurn(t *testing.T) {
 		{"unless told not to", ran,
 			hookJob("migrate", argo+"PreSync, argocd.argoproj.io/hook-delete-policy: HookFailed", 2),
 			"simulate", 0, "Argo CD or Helm fails unless"},
-		{"not on failure", node, hookJob("m", argo+"SyncFail", 9) + web(1), "simulate", 0, "^1 pod started, 0 evicted, 0 moved, 0 left pending"},
+		{"not on failure", node, hookJob("m", argo+"SyncFail", 9) + web(1), "simulate", 0,
+			"^1 pod started, 0 evicted, 0 moved, 0 left pending"},
 		{"its earlier pod is evidence", secured, again, "simulate", 0, "admission added"},
 	})
 	runSilentCases(t, []commandCase{{"no race", quota, hookJob("m", before, 3) + web(3), "simulate", 0, "race"}})

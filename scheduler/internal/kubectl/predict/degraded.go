@@ -40,7 +40,8 @@ func (m *Model) Degraded(r *simulate.Report) (list []explanation.DegradedWorkloa
 	for key, had := range before {
 		if after[key] < min(had, wanted[key]) {
 			list = append(list, explanation.DegradedWorkload{
-				Namespace: key.Namespace, Kind: key.Kind, Name: key.Name, Before: had, Running: after[key], Wanted: wanted[key],
+				Namespace: key.Namespace, Kind: key.Kind, Name: key.Name,
+				Before: had, Running: after[key], Wanted: wanted[key],
 			})
 		}
 	}
