@@ -1,0 +1,28 @@
+package command
+
+import "testing"
+
+// Without the argument the DaemonSet's pod is the victim: it comes last on its node, and its node first.
+func TestSparePinnedIsReadFromTheConfiguration(t *testing.T) {
+	config := func(args string) string {
+		return " -o name --scheduler-config " + manifest(t, `
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles:
+- plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}
+  pluginConfig: [{name: Preemption, args: {`+args+`}}]
+`)
+	}
+	oneNode := nodeDoc("a1") + podDoc("api-1", "Deployment", "a1", 1, 2, "") + podDoc("logs-1", "DaemonSet", "a1", 1, 2, "") +
+		podDoc("p", "Deployment", "", 100, 2, "")
+	twoNodes := emptyNodes + podDoc("logs-1", "DaemonSet", "a1", 1, 4, "") + podDoc("api-1", "Deployment", "b1", 1, 4, "") +
+		podDoc("p", "Deployment", "", 100, 4, "")
+	runCases(t, []commandCase{
+		{"one node by default", oneNode, "", "explain p" + config(""), 0, "^pod/logs-1\n"},
+		{"one node", oneNode, "", "explain p" + config("sparePinned: true"), 0, "^pod/api-1\n"},
+		{"the best victims", oneNode, "", "explain p" + config("sparePinned: true, victims: Best"), 0, "^pod/api-1\n"},
+		{"two nodes by default", twoNodes, "", "explain p" + config(""), 0, "^pod/logs-1\n"},
+		{"two nodes", twoNodes, "", "explain p" + config("sparePinned: true"), 0, "^pod/api-1\n"},
+		{"a simulation", twoNodes, "", "simulate" + config("sparePinned: true"), 0, "^pod/api-1\n"},
+	})
+}
