@@ -41,7 +41,8 @@ const (
 	// WarnNoQueue: bound pods that are not critical name no queue, so that a queue with a guarantee
 	// may evict them whatever their priority.
 	WarnNoQueue
-	// WarnGuarantee: a queue's guarantee is above its limit or its parent's guarantee.
+	// WarnGuarantee: a queue's guarantee is above its limit or its parent's guarantee, or the
+	// guarantees of its children add up to more than its own.
 	WarnGuarantee
 	// WarnUnnamedResource: pods of a leaf with a guarantee count against a resource that another
 	// queue's guarantee names and its own does not. They borrow, whatever else it is guaranteed.
@@ -127,9 +128,32 @@ func (c *Cluster) guaranteeWarnings() []Warning {
 			if queue.Parent != "" {
 				above("its parent's guarantee", tree.Guarantee(tree.Parent(q), r))
 			}
+			if tree.Caps(q, r) {
+				warnings = append(warnings, c.childrenWarning(q, r)...)
+			}
 		}
 	}
 	return warnings
+}
+
+// childrenWarning is about a queue that is guaranteed less than its children together. It is left out
+// if one child alone is above the queue, because that child has a warning of its own.
+func (c *Cluster) childrenWarning(parent, r int) []Warning {
+	tree := c.queues.usage.Tree
+	resource, guarantee, sum := tree.Resources()[r], tree.Guarantee(parent, r), int64(0)
+	for q := range tree.Len() {
+		if tree.Parent(q) != parent {
+			continue
+		}
+		if tree.Guarantee(q, r) > guarantee {
+			return nil
+		}
+		sum = saturated(sum, tree.Guarantee(q, r))
+	}
+	return []Warning{{WarnGuarantee, queueName(tree.Name(parent)), fmt.Sprintf(
+		"its children are guaranteed %s of %s together, but it is guaranteed only %s, "+
+			"so they cannot all reclaim theirs: raise its guarantee or lower theirs",
+		formatAmount(resource, sum), resource, formatAmount(resource, guarantee))}}
 }
 
 // unnamedWarnings names, for each leaf with a guarantee, the resources that its pods count against and
