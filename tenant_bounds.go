@@ -134,7 +134,7 @@ func (t *tenancy) costToFix(b reclaim.Breach, most reclaim.Access) score.Plan {
 			list = append(list, reclaim.Offer{Cost: e.Cost, Amount: amount})
 		}
 	}
-	if cost, possible := list.Least(max(b.Excess, 1)); possible {
+	if cost, possible := list.Least(max(b.Owed, 1)); possible {
 		return cost
 	}
 	return score.Unreachable

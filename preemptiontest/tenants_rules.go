@@ -24,6 +24,7 @@ type tenants struct {
 	orders    []preemption.Order // by which plans are compared
 	units     []unit
 	nominated []*preemption.Pod // but for the members
+	before    use               // by the running pods and all nominated ones
 	groupRules
 	evictable podSet // the running pods of the gang's queue that rule 4 lets it evict
 }
@@ -63,10 +64,12 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 		}
 	}
 	for _, p := range state.Pods {
-		if p.NodeName == "" && p.NominatedNode != "" && !t.isMember(p) {
+		if p.NodeName == "" && p.NominatedNode != "" {
 			t.nominated = append(t.nominated, p)
 		}
 	}
+	t.before = t.useBy(t.left(nil), t.nominated)
+	t.nominated = slices.DeleteFunc(t.nominated, t.isMember)
 	for _, u := range t.units {
 		for _, p := range running(u.Pods) {
 			t.evictable[p] = p.Queue == t.home && t.mayGo(u, p)
@@ -168,13 +171,60 @@ func (t *tenants) names(queue, resource string) bool {
 	return false
 }
 
-// borrows reports whether, at some use, a queue is over in a resource by which the pods count.
-func (t *tenants) borrows(queue string, pods []*preemption.Pod, uses ...use) bool {
+// counted lists the resources by which pods count against a queue's guarantee.
+func (t *tenants) counted(queue string, pods []*preemption.Pod) []string {
 	counted := t.governed(pods)
 	if slices.ContainsFunc(counted, func(r string) bool { return isDevice(r) && t.names(queue, r) }) {
 		counted = slices.DeleteFunc(counted, func(r string) bool { return !isDevice(r) && !t.names(queue, r) })
 	}
-	return slices.ContainsFunc(counted, t.over(queue, uses...))
+	return counted
+}
+
+// borrows reports whether, at some use, a queue is over in a resource by which the pods count.
+func (t *tenants) borrows(queue string, pods []*preemption.Pod, uses ...use) bool {
+	return slices.ContainsFunc(t.counted(queue, pods), t.over(queue, uses...))
+}
+
+// caps reports whether a queue is guaranteed less than its children together, in a resource by which
+// the pods count.
+func (t *tenants) caps(queue string, pods []*preemption.Pod) bool {
+	return slices.ContainsFunc(t.counted(queue, pods), func(resource string) bool {
+		children := new(big.Int)
+		for name, child := range t.queues {
+			if queue != "" && child.Parent == queue {
+				children.Add(children, t.guarantee(name, resource))
+			}
+		}
+		return t.guarantee(queue, resource).Cmp(children) < 0
+	})
+}
+
+// claims reports whether, at some use, members have a claim against another queue: they stay within
+// the guarantee of a queue on their side, and no queue above that one on their side caps it.
+func (t *tenants) claims(against string, members []*preemption.Pod, uses ...use) bool {
+	side := t.side(t.home, against)
+	caps := func(queue string) bool { return t.caps(queue, members) }
+	for i, queue := range side {
+		if !t.borrows(queue, members, uses...) && !slices.ContainsFunc(side[i+1:], caps) {
+			return len(t.governed(members)) > 0
+		}
+	}
+	return false
+}
+
+// overLimit reports whether members leave a queue over a limit. A queue that was over it before may
+// stay as far over, unless the members alone are too much.
+func (t *tenants) overLimit(members []*preemption.Pod, after ...use) bool {
+	for _, queue := range t.path(t.home) {
+		for resource, amount := range t.queues[queue].Limit {
+			limit, before := big.NewInt(amount), cmp.Or(t.before[[2]string{queue, resource}], new(big.Int))
+			grows := exceeds(limit, queue, resource, after...) && exceeds(before, queue, resource, after...)
+			if anyRequests(members, resource) && (grows || exceeds(limit, queue, resource, t.useBy(members))) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func running(pods []*preemption.Pod) []*preemption.Pod {
@@ -386,12 +436,8 @@ func (t *tenants) broken(gone podSet, placed []*preemption.Pod, yields func(*pre
 	left := t.useBy(t.left(gone))
 	after := []use{left, t.useBy(placed, slices.DeleteFunc(slices.Clone(t.nominated), yields))}
 	unearned := []use{left, t.useBy(placed, t.nominated, own)}
-	for _, queue := range t.path(t.home) {
-		for resource, limit := range t.queues[queue].Limit {
-			if anyRequests(placed, resource) && exceeds(big.NewInt(limit), queue, resource, after...) {
-				return "limit"
-			}
-		}
+	if t.overLimit(placed, after...) {
+		return "limit"
 	}
 	stays := t.staying(placed)
 	for _, u := range victims {
@@ -405,13 +451,12 @@ func (t *tenants) broken(gone podSet, placed []*preemption.Pod, yields func(*pre
 			}
 			continue
 		}
-		ours := t.side(t.home, core[0].Queue)
-		branch, bare := ours[len(ours)-1], len(t.governed(core)) == 0
+		queue, bare := core[0].Queue, len(t.governed(core)) == 0
 		notLower := func(p *preemption.Pod) bool { return t.rank(t.alone(p)) >= t.gang.Priority }
 		lower := t.rank(u.Victim) < t.gang.Priority && !slices.ContainsFunc(u.beside, notLower)
 		if t.needsClaim() {
-			earned := t.borrows(branch, placed, unearned...)
-			if len(t.governed(placed)) == 0 || t.borrows(branch, placed, after...) || earned && (bare || !lower) {
+			earned := !t.claims(queue, placed, unearned...)
+			if !t.claims(queue, placed, after...) || earned && (bare || !lower) {
 				return "claim"
 			}
 		}

@@ -43,6 +43,7 @@ type Tree struct {
 	// By queue, then resource.
 	guarantees, limits []int64
 	named              []bool // by the queue's guarantee or one below it, also with zero
+	caps               []bool // the queue is guaranteed less than its children together
 }
 
 // New validates the queues and builds their tree. The error joins all that is wrong.
@@ -150,7 +151,7 @@ func (t *Tree) setAmounts(queues []Queue, childrenFirst []int) {
 	t.resources = slices.Sorted(maps.Keys(governed))
 	width := len(t.resources)
 	t.guarantees, t.limits = make([]int64, t.Len()*width), slices.Repeat([]int64{unlimited}, t.Len()*width)
-	t.named = make([]bool, t.Len()*width)
+	t.named, t.caps = make([]bool, t.Len()*width), make([]bool, t.Len()*width)
 	for r, name := range t.resources {
 		t.governed, t.devices = append(t.governed, governed[name]), append(t.devices, isDevice(name))
 		for _, q := range childrenFirst {
@@ -161,6 +162,7 @@ func (t *Tree) setAmounts(queues []Queue, childrenFirst []int) {
 				t.limits[q*width+r] = amount
 			}
 			if amount, stated := queues[q-1].Guarantee[name]; stated {
+				t.caps[q*width+r] = amount < t.guarantees[q*width+r] // which holds the children's sum so far
 				t.guarantees[q*width+r], t.named[q*width+r] = amount, true
 			}
 			if parent := t.parents[q]; parent != None {
@@ -253,6 +255,15 @@ func (t *Tree) Counted(q int, amounts []int64, r int) bool {
 
 // Guarantee returns what a queue is guaranteed of a resource.
 func (t *Tree) Guarantee(q, r int) int64 { return t.guarantees[q*len(t.resources)+r] }
+
+// Caps reports whether a queue is guaranteed less of a resource than its children together.
+func (t *Tree) Caps(q, r int) bool { return t.caps[q*len(t.resources)+r] }
+
+// AboveLimit reports whether an amount of a resource is by itself more than a queue's limit.
+func (t *Tree) AboveLimit(q, r int, amount int64) bool {
+	limit := t.limits[q*len(t.resources)+r]
+	return limit != unlimited && amount > limit
+}
 
 // Contains reports whether a queue is another one or an ancestor of it.
 func (t *Tree) Contains(q, other int) bool {

@@ -24,7 +24,7 @@ func (p *Plan) Survey(pods []int) {
 		switch b := p.claim(term); {
 		case !b.Found():
 			byTerm[term] = Reclaimable
-		case p.fixable(b) && (b.Excess/2 <= p.requested[b.Resource] || p.victimsToFix(b, pods) <= mostToEarn):
+		case b.Owed > 0 && (b.Owed/2 <= p.requested[b.Resource] || p.victimsToFix(b, pods) <= mostToEarn):
 			byTerm[term] = IfClaimed
 		default:
 			byTerm[term] = Barred
@@ -50,7 +50,7 @@ func (p *Plan) Survey(pods []int) {
 	p.earnable, p.forgone = nil, nil
 	for term, access := range byTerm {
 		switch b := p.claim(term); {
-		case !used[term] || !p.fixable(b):
+		case !used[term] || b.Owed == 0:
 		case access == IfClaimed:
 			p.earnable = append(p.earnable, b)
 		default:
@@ -58,9 +58,6 @@ func (p *Plan) Survey(pods []int) {
 		}
 	}
 }
-
-// fixable reports whether any victim could help with a claim that is not met.
-func (p *Plan) fixable(b Breach) bool { return b.Excess > 0 && !(b.Strict && b.Queue == p.Queue) }
 
 // victimsToFix estimates how many pods of average size fix a breach.
 func (p *Plan) victimsToFix(b Breach, pods []int) float64 {
@@ -70,7 +67,7 @@ func (p *Plan) victimsToFix(b Breach, pods []int) float64 {
 			below += n
 		}
 	}
-	return float64(b.Excess) / float64(p.use.Use(b.Queue, b.Resource)) * float64(below)
+	return float64(b.Owed) / float64(p.use.Use(b.Queue, b.Resource)) * float64(below)
 }
 
 // Forgone returns the claims that the last survey gave up on. With any, legal plans may be left out.

@@ -45,13 +45,13 @@ func (s *Search) helps(e *Eviction) bool {
 	return false
 }
 
-// fix takes evictions until they have freed the excess of a breach, and reports whether they have.
+// fix takes evictions until they have freed what a breach owes, and reports whether they have.
 // The end of a group counts in full although it replaces single pods, so some may be left.
 func (s *Search) fix(b Breach) bool {
-	if b.Excess == 0 {
+	if b.Owed == 0 {
 		return false
 	}
-	left := b.Excess
+	left := b.Owed
 	for _, e := range s.Cluster.Pool(b.Queue) {
 		amount := s.Plan.Fixes(e, b)
 		if amount == 0 || !s.usable(e) {

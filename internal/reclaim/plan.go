@@ -3,7 +3,7 @@
 // answers the fit test. docs/tenants.md states the rules for users.
 //
 //   - plan.go keeps a plan's counts while members and victims come and go.
-//   - rules.go judges a plan; access.go says beforehand whose pods are worth a look.
+//   - rules.go and claim.go judge a plan; access.go says beforehand whose pods are worth a look.
 //   - search.go finds the victims for one pod on one node, with greedy.go, minimize.go and the
 //     bounds of offers.go.
 //   - sets.go shows the rules to internal/victimset, which finds the victims for gangs.

@@ -120,6 +120,25 @@ func (p *problem) borrows(q int, holds amounts, gone uint, placed bool) bool {
 	})
 }
 
+// claims reports whether the preemptor stays within the guarantee of the top of its side, or within that
+// of its leaf while the parent is guaranteed no less than its children together.
+func (p *problem) claims(side []int, gone uint) bool {
+	if !p.borrows(side[len(side)-1], p.request, gone, true) {
+		return true
+	}
+	const parent, left, right = 1, 2, 3
+	_, namesGPU := p.guarantee(parent, gpu)
+	_, namesCPU := p.guarantee(parent, cpu)
+	caps := func(r int) bool {
+		whole, _ := p.guarantee(parent, r)
+		a, _ := p.guarantee(left, r)
+		b, _ := p.guarantee(right, r)
+		counted := r == gpu || namesCPU || !namesGPU || p.request[gpu] == 0
+		return counted && whole < a+b
+	}
+	return !slices.ContainsFunc(p.governed(p.request), caps) && !p.borrows(side[0], p.request, gone, true)
+}
+
 // own returns the pods of the preemptor's queue that it may evict.
 func (p *problem) own() (set uint) {
 	for i, x := range p.pods {
@@ -134,7 +153,8 @@ func (p *problem) own() (set uint) {
 func (p *problem) keepsRules(gone uint) bool {
 	for _, q := range p.path(p.home) {
 		for r, name := range names {
-			if p.request[r] > 0 && p.use(q, r, gone, true) > p.queues[q-1].Limit[name] {
+			limit, before := p.queues[q-1].Limit[name], p.use(q, r, 0, false)
+			if p.request[r] > limit || p.request[r] > 0 && p.use(q, r, gone, true) > max(limit, before) {
 				return false
 			}
 		}
@@ -155,9 +175,8 @@ func (p *problem) mayEvict(i int, gone uint) bool {
 		return lower && (p.anyClaim || !stays)
 	}
 	ours := p.side(p.home, x.queue)
-	branch, asked := ours[len(ours)-1], p.governed(p.request)
-	earned := p.borrows(branch, p.request, gone&^p.own(), true)
-	if !p.anyClaim && (len(asked) == 0 || p.borrows(branch, p.request, gone, true) || earned && (bare || !lower)) {
+	asked, earned := p.governed(p.request), !p.claims(ours, gone&^p.own())
+	if !p.anyClaim && (len(asked) == 0 || !p.claims(ours, gone) || earned && (bare || !lower)) {
 		return false
 	}
 	if bare {

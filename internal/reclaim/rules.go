@@ -1,14 +1,17 @@
 package reclaim
 
 import (
+	"math"
 	"slices"
 
 	"example.com/preemption/internal/quota"
 	"example.com/preemption/internal/score"
 )
 
-// A plan is legal if the seven rules hold in the state that it leads to. Rule 1, room, and rule 4,
-// priority, are the caller's: it answers the fit test, and offers only what may be evicted.
+// A plan is legal if seven rules hold in the state that it leads to. Two of them are the caller's: it
+// answers the fit test (the room rule), and offers only what may be evicted (the priority rule). The
+// rules on limits, minimums, borrowed capacity and staying are in this file, and the claim rule is in
+// claim.go.
 //
 // A resource is governed if some guarantee names it, and asked if it is governed and a placed member
 // requests it. Pods borrow if their queue is over its guarantee in a resource by which they count
@@ -37,8 +40,15 @@ type Breach struct {
 	Rule     Rule
 	Queue    int
 	Resource int
-	Excess   int64 // by how much the queue would be over; further victims below it may fix that
-	Strict   bool  // victims of the preemptor's own queue do not
+	Excess   int64 // by how much the queue would be over; it serves messages alone
+	// Owed is how much of the resource further victims below the queue have to free, at least. It is
+	// zero if no victim can help.
+	Owed int64
+	// Strict says that victims of the preemptor's own queue do not count towards Owed.
+	Strict bool
+	// AnyResource says that the breach can be fixed in several ways that have no resource in common.
+	// Owed is then one victim, which may hold any governed resource.
+	AnyResource bool
 }
 
 // Found reports whether there is a breach.
@@ -70,10 +80,13 @@ func (p *Plan) Unmet() Breach {
 	return Breach{}
 }
 
-// Fixes returns how much an eviction takes off the excess of a breach that is unmet.
+// Fixes returns how much an eviction pays of what a breach owes.
 func (p *Plan) Fixes(e *Eviction, b Breach) int64 {
-	if b.Excess == 0 || b.Strict && e.Queue == p.Queue || !p.use.Contains(b.Queue, e.Queue) {
+	switch {
+	case b.Owed == 0 || b.Strict && e.Queue == p.Queue || !p.use.Contains(b.Queue, e.Queue):
 		return 0
+	case b.AnyResource:
+		return int64(bit(p.use.Governs(e.Freed)))
 	}
 	return e.Freed[b.Resource]
 }
@@ -125,60 +138,32 @@ func (p *Plan) forbids(e *Eviction) Breach {
 	return p.borrowed(e)
 }
 
-// OverLimit is rule 2: the preemptor's queue and its ancestors are within their limits in every
-// resource that is requested. A limit that is exceeded in another one is not made worse.
+// OverLimit is the limit rule: the preemptor's queue and its ancestors are within their limits in every
+// resource that is requested. A limit that is exceeded in another resource is not made worse.
 func (p *Plan) OverLimit() Breach {
 	for _, q := range p.path {
 		for r, amount := range p.requested {
-			if excess := p.use.OverLimit(q, r); amount > 0 && excess > 0 {
-				return Breach{Rule: Limit, Queue: q, Resource: r, Excess: excess}
+			if owed := p.owedToLimit(q, r); amount > 0 && owed > 0 {
+				return Breach{Rule: Limit, Queue: q, Resource: r, Excess: p.use.OverLimit(q, r), Owed: owed}
 			}
 		}
 	}
 	return Breach{}
 }
 
-// Rule 5, claim: with a foreign victim something is asked, and the members do not borrow from their
-// branch. Otherwise their victim could reclaim in turn.
+// owedToLimit returns how much victims still have to free below a queue's limit.
 //
-// Victims of the preemptor's own queue start again elsewhere, so a claim that rests on them is
-// weak: it serves only against a lower priority that holds something governed. Otherwise two large
-// pods each evict a small one of their own, and then each other. All other victims need the strict
-// claim, which counts the own victims as still there.
-
-// term numbers the claim that a foreign victim needs: two for each height, the strict one second.
-func (p *Plan) term(queue int, governed, lower bool) int {
-	term := 2 * p.leaf(queue).height
-	if !governed || !lower {
-		term++
+// A queue whose limit was lowered may stay as far over it as it was. Otherwise its next small pod would
+// evict the whole excess. The members' earlier nominations count as part of that use, so they keep the
+// quota that their victims have freed. Members that exceed the limit by themselves owe all of the
+// excess, so a limit of zero admits nobody.
+func (p *Plan) owedToLimit(q, r int) int64 {
+	excess := p.use.OverLimit(q, r)
+	overflowed := excess == math.MaxInt64
+	if overflowed || p.use.AboveLimit(q, r, p.requested[r]) {
+		return excess
 	}
-	return term
-}
-
-func (p *Plan) needsClaim() bool { return p.Standing == InQuota && !p.AnyClaim }
-
-func (p *Plan) claim(term int) Breach {
-	if !p.needsClaim() {
-		return Breach{}
-	}
-	height, strict := term/2, term%2 == 1
-	for _, r := range p.counted[height] {
-		if excess := p.claimExcess(height, r, strict); excess > 0 {
-			return Breach{Claim, p.path[height], r, excess, strict}
-		}
-	}
-	if len(p.counted[height]) == 0 {
-		return Breach{Rule: Claim, Queue: p.path[height], Resource: NoResource}
-	}
-	return Breach{}
-}
-
-func (p *Plan) claimExcess(height, r int, strict bool) int64 {
-	excess := p.use.OverGuarantee(p.path[height], r)
-	if strict {
-		return score.Saturated(excess, p.ownFreed[r])
-	}
-	return excess
+	return max(excess-p.before.OverLimit(q, r), 0)
 }
 
 // borrowed is rule 6: with the unit put back, it borrows from every queue on its side. So the last

@@ -352,7 +352,7 @@ func (s *Search) scarcest(cost score.Plan) (helpers []*Eviction, possible bool) 
 // mayFix reports whether further victims may fix a breach, in a plan better than the best.
 func (s *Search) mayFix(b Breach, cost score.Plan) bool {
 	s.offers = s.offers[:0]
-	missing := b.Excess
+	missing := b.Owed
 	for _, e := range s.Cluster.Pool(b.Queue) {
 		if missing <= 0 && !s.Found { // with a plan to beat, the bound needs all offers
 			break
@@ -363,7 +363,7 @@ func (s *Search) mayFix(b Breach, cost score.Plan) bool {
 			missing = score.Saturated(missing, -amount)
 		}
 	}
-	possible := b.Excess > 0 && s.mayCover(b.Excess, cost)
+	possible := b.Owed > 0 && s.mayCover(b.Owed, cost)
 	if !possible {
 		s.Obstacles[b.Rule] = cmp.Or(s.Obstacles[b.Rule], b)
 	}

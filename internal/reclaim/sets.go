@@ -2,6 +2,7 @@ package reclaim
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"example.com/preemption/internal/quota"
@@ -31,25 +32,56 @@ func (q Quota) Allows(unit int32) bool {
 // victims, and for those of some terms.
 func (q Quota) Shortfall(terms uint64) (total int64) {
 	p := q.Plan
-	needs := func(term int) bool { return p.needsClaim() && (terms&termBit(term) != 0 || p.claims[term] > 0) }
+	var weak, strict uint64 // a bit for each height at which such a claim is to be earned
+	for term, victims := range p.claims {
+		switch {
+		case !p.needsClaim() || victims == 0 && terms&termBit(term) == 0:
+		case term%2 == 1:
+			strict |= termBit(q.nearestClaim(term/2, true))
+		default:
+			weak |= termBit(q.nearestClaim(term/2, false))
+		}
+	}
 	for height, queue := range p.path {
-		strict := needs(2*height + 1)
-		claims := strict || needs(2*height)
 		for r, amount := range p.requested {
 			if amount == 0 {
 				continue
 			}
-			excess := p.use.OverLimit(queue, r)
-			if claims && slices.Contains(p.counted[height], r) {
-				excess = max(excess, p.claimExcess(height, r, strict))
+			owed := p.owedToLimit(queue, r)
+			if (weak|strict)&termBit(height) != 0 && slices.Contains(p.counted[height], r) {
+				owed = max(owed, p.claimExcess(height, r, strict&termBit(height) != 0))
 			}
-			if perSlot := cmp.Or(q.Worker[r], amount); excess > 0 {
-				const most = 1 << 20 // workers; sums of shortfalls must not overflow
-				total += min(excess/perSlot, most)*victimset.Slot + score.Share(victimset.Slot, excess%perSlot, perSlot)
-			}
+			total += q.inSlots(r, owed)
 		}
 	}
 	return total
+}
+
+// nearestClaim returns the height, up to the top of the members' side, at which the least is missing
+// for a claim.
+func (q Quota) nearestClaim(top int, strict bool) int {
+	p := q.Plan
+	nearest, least := top, int64(math.MaxInt64)
+	for height := p.lowestClaim(top); height <= top; height++ {
+		missing := int64(0)
+		for _, r := range p.counted[height] {
+			missing += q.inSlots(r, p.claimExcess(height, r, strict))
+		}
+		if missing < least && (missing == 0 || p.mayEarn(height, strict)) {
+			nearest, least = height, missing
+		}
+	}
+	return nearest
+}
+
+// inSlots measures an amount of a resource in workers, each of which is [victimset.Slot].
+func (q Quota) inSlots(r int, amount int64) int64 {
+	if amount <= 0 {
+		return 0
+	}
+	const most = 1 << 20 // workers; sums of shortfalls must not overflow
+	perSlot := cmp.Or(q.Worker[r], q.Plan.requested[r])
+	return min(amount/perSlot, most)*victimset.Slot + score.Share(victimset.Slot, amount%perSlot, perSlot)
 }
 
 // Term returns the bit of the claim that a running victim inside the quotas needs, zero for none.
@@ -113,7 +145,7 @@ func (s *Search) candidates() []*Eviction {
 		claims := func(e *Eviction) bool { return p.AccessTo(e) == IfClaimed && p.leaf(e.Queue).height == height }
 		owed := p.claims[2*height]+p.claims[2*height+1] > 0 && p.claim(2*height+1).Found()
 		for r, amount := range p.requested {
-			owed = owed || amount > 0 && p.use.OverLimit(q, r) > 0
+			owed = owed || amount > 0 && p.owedToLimit(q, r) > 0
 		}
 		if owed || slices.ContainsFunc(s.Nearby, claims) {
 			highest = q

@@ -1,0 +1,126 @@
+package reclaim
+
+import (
+	"math"
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// The claim rule: members may evict in another queue only if they request a governed resource, and
+// some queue on their side is within its guarantee with them. Otherwise their victim could reclaim in
+// turn.
+//
+// The members' side is their leaf and those of its ancestors that the victim does not share. Any of
+// these queues may give the claim, so a team keeps its own guarantee while a sibling borrows. The
+// exception is a parent that is guaranteed less than its children together: no queue below it gives a
+// claim past it, or the parent's guarantee would mean nothing.
+//
+// Victims of the preemptor's own queue start again elsewhere, so a claim that rests on them is weak:
+// it serves only against a lower priority that holds something governed. Otherwise two large pods each
+// evict a small one of their own, and then each other. All other victims need the strict claim, which
+// counts the own victims as still there.
+
+// term numbers the claim that a foreign victim needs. There are two for each height at which the
+// members' side can end, and the strict one is the second.
+func (p *Plan) term(queue int, governed, lower bool) int {
+	term := 2 * p.leaf(queue).height
+	if !governed || !lower {
+		term++
+	}
+	return term
+}
+
+func (p *Plan) needsClaim() bool { return p.Standing == InQuota && !p.AnyClaim }
+
+// claim returns no breach if some queue gives the claim of a term. Otherwise the breach says what
+// victims have to free at least to earn it.
+func (p *Plan) claim(term int) Breach {
+	if !p.needsClaim() {
+		return Breach{}
+	}
+	top, strict := term/2, term%2 == 1
+	lowest := p.lowestClaim(top)
+	var breach Breach
+	for height := lowest; height <= top; height++ {
+		b := p.claimAt(height, strict)
+		switch {
+		case !b.Found():
+			return b
+		case p.mayEarn(height, strict):
+			// Victims that earn a lower queue's claim are below this queue too, so the highest is kept.
+			breach = b
+			breach.Owed = b.Excess
+		case height == lowest:
+			breach = b
+		}
+	}
+	if breach.Owed == 0 || lowest == top {
+		return breach
+	}
+
+	// Searches use Owed as a lower bound, so it has to hold at whichever height the claim is earned.
+	for r := range p.requested {
+		if least := p.leastToEarn(lowest, top, r, strict); least > 0 {
+			breach.Resource, breach.Owed = r, least
+			breach.Excess = p.claimExcess(slices.Index(p.path, breach.Queue), r, strict)
+			return breach
+		}
+	}
+	breach.Owed, breach.AnyResource = 1, true
+	return breach
+}
+
+// lowestClaim returns the lowest height whose claim serves up to the top of the members' side.
+func (p *Plan) lowestClaim(top int) int {
+	height := top
+	caps := func(r int) bool { return p.use.Caps(p.path[height], r) }
+	for height > 0 && !slices.ContainsFunc(p.counted[height], caps) {
+		height--
+	}
+	return height
+}
+
+// claimAt returns no breach if the queue at a height is within its guarantee with the members.
+func (p *Plan) claimAt(height int, strict bool) Breach {
+	if len(p.counted[height]) == 0 {
+		return Breach{Rule: Claim, Queue: p.path[height], Resource: NoResource}
+	}
+	for _, r := range p.counted[height] {
+		if excess := p.claimExcess(height, r, strict); excess > 0 {
+			return Breach{Rule: Claim, Queue: p.path[height], Resource: r, Excess: excess, Strict: strict}
+		}
+	}
+	return Breach{}
+}
+
+func (p *Plan) claimExcess(height, r int, strict bool) int64 {
+	excess := p.use.OverGuarantee(p.path[height], r)
+	if strict {
+		return score.Saturated(excess, p.ownFreed[r])
+	}
+	return excess
+}
+
+// mayEarn reports whether victims could bring the queue at a height within its guarantee. They cannot
+// if the members alone exceed it, or if only own victims would help and the claim is strict.
+func (p *Plan) mayEarn(height int, strict bool) bool {
+	tooLarge := func(r int) bool { return p.requested[r] > p.use.Guarantee(p.path[height], r) }
+	return (height > 0 || !strict) && len(p.counted[height]) > 0 && !slices.ContainsFunc(p.counted[height], tooLarge)
+}
+
+// leastToEarn returns the least of a resource that victims have to free for a claim at any of the
+// heights. It is zero or less if one of them can do without that resource.
+func (p *Plan) leastToEarn(lowest, top, r int, strict bool) int64 {
+	least := int64(math.MaxInt64)
+	for height := lowest; height <= top; height++ {
+		if !p.mayEarn(height, strict) {
+			continue
+		}
+		if !slices.Contains(p.counted[height], r) {
+			return 0
+		}
+		least = min(least, p.claimExcess(height, r, strict))
+	}
+	return least
+}
