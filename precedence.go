@@ -1,0 +1,136 @@
+package preemption
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/reclaim"
+)
+
+// Who gives way to whom, where that depends on priorities, groups and queues together.
+
+// beyondUpstream reports whether groups and nominations follow the rules for custom schedulers, not
+// kube-scheduler's.
+func (c *Cluster) beyondUpstream() bool { return c.groups != nil && c.groups.custom || c.hasTenants() }
+
+// standingOf returns the standing of pods of that queue and priority.
+func (c *Cluster) standingOf(queue string, priority int32) reclaim.Standing {
+	if len(c.queues.list) == 0 {
+		return reclaim.InQuota
+	}
+	if priority >= criticalPriority {
+		return reclaim.Critical
+	}
+	if q, _ := c.queues.usage.Find(queue); c.queues.usage.ByPriority(q) {
+		return reclaim.ByPriority
+	}
+	return reclaim.InQuota
+}
+
+// rankOf returns the priority that protects a victim. With tenants a critical pod keeps its own,
+// which in 1.37 its group's would replace.
+func (c *Cluster) rankOf(v *Victim) int32 {
+	rank := v.Priority
+	if v.Kind == KindPod || !c.hasTenants() {
+		return rank
+	}
+	for _, p := range v.Pods {
+		if p.Priority >= criticalPriority {
+			rank = max(rank, p.Priority)
+		}
+	}
+	return rank
+}
+
+// outside reports whether a victim is outside the quotas.
+func (c *Cluster) outside(v *Victim) bool {
+	return c.standingOf(v.Pods[0].Queue, c.rankOf(v)) != reclaim.InQuota
+}
+
+// outranks is rule 4 without Eligible: a victim has a strictly lower priority, unless it is
+// reclaimed. Reclaiming takes two queues and two pods that are inside the quotas. For a gang the
+// priority is the group's.
+func (c *Cluster) outranks(preemptor *Pod, priority int32, anyPriority bool, v *Victim) bool {
+	if c.rankOf(v) < ceiling(priority, anyPriority) {
+		return true
+	}
+	return v.Pods[0].Queue != preemptor.Queue && !c.outside(v) &&
+		c.standingOf(preemptor.Queue, priority) == reclaim.InQuota
+}
+
+// awaits reports whether a nominated preemptor waits for a pod that terminates on its node. It does
+// for other queues' pods of any priority: giving the nomination up would let the victims that it
+// has reclaimed from come back, in a cycle.
+func awaits(preemptor *Pod, priority int32, anyPriority bool, v *Victim) bool {
+	return v.Priority < ceiling(priority, anyPriority) || v.Pods[0].Queue != preemptor.Queue
+}
+
+// ownGroups returns a test for the victims with a running pod of the members' groups, or of an atomic
+// group that these are part of. It returns nil if there can be none, or kube-scheduler's rules apply.
+func (c *Cluster) ownGroups(members ...*Pod) func(*Victim) bool {
+	var own []groupKey
+	for _, m := range members {
+		key := groupKey{KindPodGroup, objectKey{m.Namespace, m.Group}}
+		if m.Group == "" || slices.Contains(own, key) || !c.beyondUpstream() {
+			continue
+		}
+		place, _ := c.release.membership(m, c.groups)
+		if len(c.inGroup[key.objectKey]) > 0 || c.units[place.unit] != nil {
+			own = append(own, key, place.unit)
+		}
+	}
+	if own == nil {
+		return nil
+	}
+	return func(v *Victim) bool {
+		return slices.ContainsFunc(v.Pods, func(p *Pod) bool {
+			group := groupKey{KindPodGroup, objectKey{p.Namespace, p.Group}}
+			unit := groupKey{v.Kind, objectKey{p.Namespace, v.Group}}
+			return p.Group != "" && p.Termination == NotTerminating &&
+				(slices.Contains(own, group) || slices.Contains(own, unit))
+		})
+	}
+}
+
+// nomineePriority returns the priority at which a nominated pod holds its place. A gang evicts at its
+// group's priority, so it has to hold at that too, or its victims would come back in turn.
+func (c *Cluster) nomineePriority(p *Pod) int32 {
+	if p.Group == "" || !c.beyondUpstream() {
+		return p.Priority
+	}
+	if g := c.groups.pod[objectKey{p.Namespace, p.Group}]; g != nil {
+		return max(p.Priority, g.Priority)
+	}
+	return p.Priority
+}
+
+// nomineesHoldMore reports whether a nominee may hold its place against a higher priority, which the
+// engine's table does not know.
+func (c *Cluster) nomineesHoldMore() bool {
+	if len(c.nominations) == 0 || !c.beyondUpstream() {
+		return false
+	}
+	for id := range c.nominations {
+		if p := c.pods.at(id).pod; len(c.queues.list) > 0 || c.nomineePriority(p) > p.Priority {
+			return true
+		}
+	}
+	return false
+}
+
+// yields is the function of that name with what groups and queues add: outside the quotas a
+// nomination yields to a higher priority, and a ByPriority pod takes the place of one that borrows.
+// Rule 7 may still protect a nominee; see [nominees].
+func (c *Cluster) yields(nominated, preemptor *Pod, priority int32) bool {
+	at := c.nomineePriority(nominated)
+	switch {
+	case at >= priority:
+		return false
+	case yields(nominated, preemptor, priority) || c.standingOf(nominated.Queue, at) != reclaim.InQuota:
+		return true
+	case c.standingOf(preemptor.Queue, priority) != reclaim.ByPriority:
+		return false
+	}
+	home, _ := c.queues.usage.Find(preemptor.Queue)
+	leaf, _ := c.queues.usage.Find(nominated.Queue)
+	return reclaim.Borrows(c.queues.usage, c.queues.nominated, home, c.quotaOf(preemptor), leaf, c.quotaOf(nominated))
+}
