@@ -32,8 +32,8 @@ import (
 // What counts is that the cluster still has what the decision is about: the node,
 // the victims where they were and as terminating as they were, the pods that
 // lose a nomination nominated as they were, the preemptor pending. Elastic groups
-// must still keep their minimum and, after a decision with [BudgetsRespected], PDBs must still
-// allow the evictions. If not, the error is [ErrStale] and names the first thing that no longer
+// must still keep their minimum and their required pods. After a decision with [BudgetsRespected],
+// PDBs must still allow the evictions. If not, the error is [ErrStale] and names the first thing that no longer
 // matches, and nothing has changed. Whether the decision would be made again is not asked.
 //
 // A result that the library has not made may lack a preemptor, a node or a victim's
@@ -296,6 +296,9 @@ func (m *commitment) checkProtections(policy BudgetPolicy) {
 			if policy == BudgetsRespected && charged[b] > b.budget.Allowed {
 				m.refuse(stepEvict, e.pod, e.pod.NodeName, fmt.Errorf("%w: PDB %s no longer allows it", ErrStale, b.budget))
 			}
+		}
+		if u := c.unitOf[id]; u != nil && e.pod.Required && c.minimumOf(u) > 0 && m.kept(u) > 0 {
+			m.refuse(stepEvict, e.pod, e.pod.NodeName, fmt.Errorf("%w: group %s would run on without it", ErrStale, u.key.objectKey))
 		}
 		if u := c.unitOf[id]; u != nil && !checked[u] {
 			checked[u] = true

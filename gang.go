@@ -407,7 +407,7 @@ func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 				continue
 			}
 			v := c.Release().PodVictim(p, n, c.Groups())
-			if awaits(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) && q.eligible(v) {
+			if c.awaits(q.gang.Priority, q.AnyPriority, v) && q.eligible(v) {
 				leaving = append(leaving, v)
 			}
 		}

@@ -32,6 +32,10 @@ type Pod struct {
 	// protect the pod from being a victim.
 	PreemptionPolicy PreemptionPolicy
 	Termination      Termination
+	// Required marks the head or launcher of an elastic group, without which the other pods are of no
+	// use. Such a pod is evicted only when its whole group ends. It counts towards [PodGroup.MinCount].
+	// It does not affect placement, and has no effect outside an elastic group.
+	Required bool
 	// Start is when the pod started running; zero: not started, youngest of all.
 	Start time.Time
 	// Group names the PodGroup of the same namespace that the pod belongs to.
@@ -55,7 +59,7 @@ type Pod struct {
 	NominatedNode string
 	// GracePeriod is how long the pod may take to go once it is told to, TerminatesAt
 	// when that time is over for a pod that is terminating: the API's deletion
-	// timestamp, zero if it is not known. Neither takes part in a decision.
+	// timestamp, zero if it is not known. Only [SpareStuck] lets that time decide.
 	GracePeriod  time.Duration
 	TerminatesAt time.Time
 	// Owner is the controller that makes another pod if this one goes.

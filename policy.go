@@ -194,16 +194,31 @@ func EligibleIfAll(accept ...func(preemptor *Pod, v *Victim, n *Node) bool) func
 
 // MinRunTime returns an Eligible that spares victims with a pod that, at the time
 // now, has run for less than so long, so that each gets some work done. Pods
-// that have not started lose nothing and are not spared for it.
+// that have not started, or are terminating already, lose nothing and are not spared for it.
+//
+// An atomic group works only while all its pods run, so its youngest pod decides. A young pod of an
+// elastic group is spared from being evicted alone, but it does not keep an old group from ending.
 func MinRunTime(now time.Time, atLeast time.Duration) func(*Pod, *Victim, *Node) bool {
+	young := func(start time.Time) bool { return !start.IsZero() && now.Sub(start) < atLeast }
 	return func(_ *Pod, v *Victim, _ *Node) bool {
-		for _, p := range v.Pods {
-			if !p.Start.IsZero() && now.Sub(p.Start) < atLeast {
-				return false
-			}
+		if !v.GroupStart.IsZero() {
+			return !young(v.GroupStart)
 		}
-		return true
+		return !slices.ContainsFunc(v.Pods, func(p *Pod) bool { return p.Termination == NotTerminating && young(p.Start) })
 	}
+}
+
+// SpareStuck returns an Eligible that spares victims with a pod that is stuck in termination: at the
+// time now, its [Pod.TerminatesAt] has passed by more than overdue. A pod without that time is never
+// stuck, so update a victim when its deletion timestamp is known.
+//
+// Use it with tenants and with [BestPlacement]. There, waiting for a terminating pod costs nothing, so
+// preemptors would choose a stuck pod and wait for it for ever.
+func SpareStuck(now time.Time, overdue time.Duration) func(*Pod, *Victim, *Node) bool {
+	stuck := func(p *Pod) bool {
+		return p.Termination != NotTerminating && !p.TerminatesAt.IsZero() && now.Sub(p.TerminatesAt) > overdue
+	}
+	return func(_ *Pod, v *Victim, _ *Node) bool { return !slices.ContainsFunc(v.Pods, stuck) }
 }
 
 // PriorityGap returns an Eligible that spares victims whose effective priority is

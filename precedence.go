@@ -46,22 +46,28 @@ func (c *Cluster) outside(v *Victim) bool {
 	return c.standingOf(v.Pods[0].Queue, c.rankOf(v)) != reclaim.InQuota
 }
 
-// outranks is rule 4 without Eligible: a victim has a strictly lower priority, unless it is
-// reclaimed. Reclaiming takes two queues and two pods that are inside the quotas. For a gang the
-// priority is the group's.
+// outranks is the priority rule without Eligible: a victim has a strictly lower priority, unless it is
+// reclaimed or has been evicted already. Reclaiming takes two queues and two pods that are inside the
+// quotas. For a gang the priority is the group's.
 func (c *Cluster) outranks(preemptor *Pod, priority int32, anyPriority bool, v *Victim) bool {
-	if c.rankOf(v) < ceiling(priority, anyPriority) {
+	notEvicted := func(p *Pod) bool { return !c.anyoneAwaits(p) }
+	if c.rankOf(v) < ceiling(priority, anyPriority) || !slices.ContainsFunc(v.Pods, notEvicted) {
 		return true
 	}
 	return v.Pods[0].Queue != preemptor.Queue && !c.outside(v) &&
 		c.standingOf(preemptor.Queue, priority) == reclaim.InQuota
 }
 
-// awaits reports whether a nominated preemptor waits for a pod that terminates on its node. It does
-// for other queues' pods of any priority: giving the nomination up would let the victims that it
-// has reclaimed from come back, in a cycle.
-func awaits(preemptor *Pod, priority int32, anyPriority bool, v *Victim) bool {
-	return v.Priority < ceiling(priority, anyPriority) || v.Pods[0].Queue != preemptor.Queue
+// anyoneAwaits reports whether a preemptor of any priority may wait for a pod's room. With tenants that
+// is true of an evicted pod, because the alternative is to evict a running one while room is on its
+// way. A pod that was deleted for another reason keeps its priority: a finalizer may hold it for ever.
+func (c *Cluster) anyoneAwaits(p *Pod) bool {
+	return p.Termination == TerminatingByPreemption && c.hasTenants()
+}
+
+// awaits reports whether a preemptor waits for an evicted pod on its nominated node.
+func (c *Cluster) awaits(priority int32, anyPriority bool, v *Victim) bool {
+	return v.Priority < ceiling(priority, anyPriority) || c.anyoneAwaits(v.Pods[0])
 }
 
 // ownGroups returns a test for the victims with a running pod of the members' groups, or of an atomic

@@ -338,7 +338,8 @@ func byImportance(victims []*Victim) []*Pod {
 
 // awaits reports whether the preemptor waits for a victim that terminates on the node.
 func (q *query) awaits(v *Victim, on *Node) bool {
-	return awaits(q.preemptor, q.preemptor.Priority, q.AnyPriority, v) && (q.Eligible == nil || q.Eligible(q.preemptor, v, on))
+	return q.cluster.awaits(q.preemptor.Priority, q.AnyPriority, v) &&
+		(q.Eligible == nil || q.Eligible(q.preemptor, v, on))
 }
 
 // nominationOf returns the node that the preemptor is nominated to: what the

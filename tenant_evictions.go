@@ -3,7 +3,6 @@ package preemption
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 
 	"example.com/preemption/internal/quota"
@@ -79,10 +78,12 @@ func (t *tenancy) survey() {
 // narrowed reports whether the survey has left legal plans out, so that no result is exact.
 func (t *tenancy) narrowed() bool { return len(t.plan.Forgone()) > 0 }
 
-// accessTo returns the access to a bound pod of some priority, without reading the pod.
+// accessTo returns the access to a bound pod of some priority. It reads only a terminating pod.
 func (t *tenancy) accessTo(id, priority int32, leaving bool) reclaim.Access {
 	q, governed := t.cluster.queueOf(id)
 	switch {
+	case leaving && t.cluster.anyoneAwaits(t.cluster.pods.at(id).pod):
+		return reclaim.Reclaimable
 	case priority >= ceiling(t.priority, t.evaluator.AnyPriority || t.plan.Reclaims(q)):
 		return reclaim.Barred
 	case leaving:
@@ -261,59 +262,6 @@ func (t *tenancy) evictionsOf(u *groupUnit) []*eviction {
 	}
 	t.ofUnit[u] = list
 	return list
-}
-
-func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) (list []*eviction) {
-	c := t.cluster
-	g, running := &reclaim.Group{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: math.MinInt32}
-	var ids []int32
-	for i, p := range whole.Pods {
-		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
-		if p.Termination == NotTerminating {
-			running.join(p, whole.Nodes[i], v.Priority)
-			ids = append(ids, members[i])
-		}
-		if !t.permits(v) {
-			continue
-		}
-		if e := t.newEviction(v, members[i:i+1]); e.Leaving {
-			list = append(list, e)
-		} else {
-			e.Group = g
-			g.Singles = append(g.Singles, e)
-		}
-	}
-	g.Surplus = max(len(ids)-minimum, 0)
-	if len(ids) > 0 && len(g.Singles) == len(ids) {
-		g.End = t.newEviction(running, ids)
-		g.End.Group, g.End.Unit = g, t.core(running.Pods, minimum)
-		list = append(list, g.End)
-	}
-	if g.Surplus == 0 {
-		g.Singles = nil
-	}
-	return append(list, g.Singles...)
-}
-
-// core returns what rule 6 puts back of a group that ends: its most important pods up to the minimum,
-// and for each governed resource that these lack the most important pod that holds it. Otherwise a
-// launcher without a GPU would decide for its workers.
-func (t *tenancy) core(pods []*Pod, minimum int) []int64 {
-	pods = slices.SortedFunc(slices.Values(pods), func(a, b *Pod) int {
-		byStart := cmp.Compare(startOf(a.Start), startOf(b.Start))
-		return cmp.Or(cmp.Compare(b.Priority, a.Priority), byStart, compareSeats(a, b))
-	})
-	unit := t.cluster.quotaOf()
-	for i, p := range pods {
-		held, needed := t.cluster.quotaOf(p), i < minimum
-		for r, amount := range held {
-			needed = needed || amount > 0 && unit[r] == 0 && t.plan.Tree().Governed(r)
-		}
-		for r := 0; needed && r < len(unit); r++ {
-			unit[r] = saturated(unit[r], held[r])
-		}
-	}
-	return unit
 }
 
 // permits applies rule 4. Once the context is done it permits nothing; the search then fails.

@@ -24,6 +24,10 @@ type Victim struct {
 	Pods []*Pod
 	// Nodes tells where they run: Pods[i] on Nodes[i].
 	Nodes []*Node
+	// GroupStart is zero, except when Eligible has spared a pod of an elastic group and is asked once
+	// more whether that pod may go with the whole group. It is then the time since which
+	// [PodGroup.MinCount] of the group's pods have been running. [MinRunTime] reads it.
+	GroupStart time.Time
 }
 
 // VictimKind ranks victims of equal priority: the greater is the more important.

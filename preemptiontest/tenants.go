@@ -107,7 +107,7 @@ func (k *planCheck) run(
 func (k *planCheck) potential() (pods []*preemption.Pod) {
 	for _, u := range k.units {
 		pods = append(pods, slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool {
-			return !k.mayGo(u, p)
+			return !k.mayGoAtEnd(u, p)
 		})...)
 	}
 	return pods

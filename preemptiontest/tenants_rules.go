@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"example.com/preemption"
 )
@@ -250,7 +251,7 @@ func (t *tenants) alone(p *preemption.Pod) *preemption.Victim {
 }
 
 // victims groups the pods that go into what is evicted together. It reports false if a group is
-// left below its minimum.
+// left below its minimum, or without a required pod.
 func (t *tenants) victims(gone podSet) (list []unit, ok bool) {
 	for _, u := range t.units {
 		if !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return gone[p] }) {
@@ -258,11 +259,12 @@ func (t *tenants) victims(gone podSet) (list []unit, ok bool) {
 		}
 		lost := slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool { return !gone[p] })
 		stopped, kept := running(lost), len(running(u.Pods))-len(running(lost))
+		beheaded := slices.ContainsFunc(stopped, isRequired)
 		switch {
 		case u.minimum == 0 && len(lost) == len(u.Pods):
 			list = append(list, u)
 			continue
-		case u.minimum == 0 || len(stopped) > 0 && kept > 0 && kept < u.minimum:
+		case u.minimum == 0 || len(stopped) > 0 && kept > 0 && (kept < u.minimum || beheaded):
 			return nil, false
 		case len(stopped) > 0 && kept == 0:
 			end := &preemption.Victim{Kind: u.Kind, Group: u.Group, Priority: math.MinInt32, Pods: stopped}
@@ -289,14 +291,17 @@ func (t *tenants) core(u unit) []*preemption.Pod {
 	slices.SortFunc(pods, func(a, b *preemption.Pod) int {
 		return preemption.CompareImportance(preemption.NewPodVictim(b, nil), preemption.NewPodVictim(a, nil))
 	})
-	var core []*preemption.Pod
-	for i, p := range pods {
-		if with := append(slices.Clip(core), p); i < u.minimum || len(t.governed(with)) > len(t.governed(core)) {
+	core := slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool { return !p.Required })
+	for _, p := range slices.DeleteFunc(pods, isRequired) {
+		with := append(slices.Clip(core), p)
+		if len(core) < u.minimum || len(t.governed(with)) > len(t.governed(core)) {
 			core = with
 		}
 	}
 	return core
 }
+
+func isRequired(p *preemption.Pod) bool { return p.Required }
 
 // rank returns the priority that protects a victim. With tenants a critical pod keeps its own.
 func (t *tenants) rank(v *preemption.Victim) int32 {
@@ -403,15 +408,41 @@ func (t *tenants) mayGo(u unit, p *preemption.Pod) bool {
 	return t.permits(u)
 }
 
+// mayGoAtEnd is rule 4 for a pod whose whole unit goes. If that is an elastic group, Eligible gets a
+// second question, which tells it since when the group has run its minimum.
+func (t *tenants) mayGoAtEnd(u unit, p *preemption.Pod) bool {
+	if alone := t.mayGo(u, p); alone || u.minimum == 0 || p.Termination != preemption.NotTerminating {
+		return alone
+	}
+	var starts []time.Time
+	pods := running(u.Pods)
+	for _, member := range pods {
+		if !member.Start.IsZero() {
+			starts = append(starts, member.Start)
+		}
+	}
+	needed := min(u.minimum, len(pods))
+	if len(starts) < needed {
+		return false
+	}
+	slices.SortFunc(starts, time.Time.Compare)
+	ending := t.alone(p)
+	ending.GroupStart = starts[needed-1]
+	return t.permits(unit{Victim: ending})
+}
+
 // permits is rule 4.
 func (t *tenants) permits(u unit) bool {
 	if u.minimum > 0 {
-		return !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return !t.mayGo(u, p) })
+		return !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return !t.mayGoAtEnd(u, p) })
 	}
 	queue, rank, eligible := u.Pods[0].Queue, t.rank(u.Victim), t.evaluator.Eligible
 	reclaimed := queue != t.home && !t.outside(queue, rank) && !t.outside(t.home, t.gang.Priority)
 	spared := func(n *preemption.Node) bool { return eligible != nil && !eligible(t.gang.Members[0], u.Victim, n) }
-	return (reclaimed || outranks(t.evaluator, t.gang.Priority, rank)) &&
+	evicted := t.hasTenants && !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool {
+		return p.Termination != preemption.TerminatingByPreemption
+	})
+	return (reclaimed || evicted || outranks(t.evaluator, t.gang.Priority, rank)) &&
 		!slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return p.Queue != queue }) &&
 		!slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool { return t.isOwn(u.Victim, m) }) &&
 		!slices.ContainsFunc(u.Nodes, spared)

@@ -56,6 +56,13 @@ func (g *gang) join(s *Simulation, l *life) {
 	}
 }
 
+// requires reports whether an original pod is among the required members. A pod without a gang is not.
+func (g *gang) requires(original *preemption.Pod) bool {
+	return g != nil && slices.ContainsFunc(g.spec.Members[:g.spec.Required], func(m *preemption.Pod) bool {
+		return nameOf(m) == nameOf(original)
+	})
+}
+
 // missing is how many more members have to be placed for the gang to run, at
 // least one: members beyond the minimum are placed as there is room.
 func (g *gang) missing() int {

@@ -51,6 +51,7 @@ func (s *Simulation) bind(l *life, node string) error {
 	}
 	p := *pending
 	p.NodeName, p.NominatedNode, p.Start = node, "", s.clock()
+	p.Required = p.Required || l.gang.requires(l.original)
 	if err := s.cluster.UpdatePod(&p); err != nil {
 		return err
 	}

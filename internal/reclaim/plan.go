@@ -60,8 +60,10 @@ type Eviction struct {
 // A Group is an elastic group: it gives up pods one by one, or ends.
 type Group struct {
 	Surplus int         // running pods beyond its minimum
-	Singles []*Eviction // of the pods that may be evicted
-	End     *Eviction   // nil unless all may
+	Singles []*Eviction // of the pods that may be evicted alone
+	End     *Eviction   // nil if the group may not end
+	// EndTakesMore says that some running pods, such as a required one, have no single eviction.
+	EndTakesMore bool
 
 	lost     int // singles taken
 	notLower int // those of them that the preemptor does not outrank

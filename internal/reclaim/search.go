@@ -385,7 +385,9 @@ func (s *Search) mayCover(missing int64, cost score.Plan) bool {
 // numbers. Monotone ones have to pass with all that is nearby gone, and the victims of a reprieve
 // from there come first.
 func (s *Search) blockersFirst() []*Eviction {
-	if !s.Monotone {
+	// The test below stands in for a group's end by taking its single pods, so they have to be all.
+	takesMore := func(e *Eviction) bool { return e.Ends() && e.Group.EndTakesMore && len(e.Group.Singles) > 0 }
+	if !s.Monotone || slices.ContainsFunc(s.Nearby, takesMore) {
 		return s.Nearby
 	}
 	var all []*Eviction

@@ -1,0 +1,102 @@
+package combinations
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/simulate"
+)
+
+// rayJob is an elastic group with a minimum of two. Its head has no GPU, and runs alone on a1.
+func rayJob(guarantee int64, workers int) state {
+	head := pod("head", "lab", "a1", 0, size(0, 90))
+	head.Required = true
+	return state{
+		Nodes: machines("a1", "a2"), PodGroups: list(group("ray", 2)),
+		Queues: list(queue("ads", gpus(8)), queue("lab", resources{gpu: guarantee})),
+		Pods:   inGroup("ray", append(pods(workers, "worker", "lab", "a2", 0, size(2, 24)), head)...),
+	}
+}
+
+func TestRequiredPodGoesOnlyWithItsGroup(t *testing.T) {
+	train := pod("train", "ads", "", 100, size(8, 90))
+	wantNoPlan(t, askEveryWay(t, byDefault, cluster(t, rayJob(4, 2)), train))
+	wantDeleted(t, askEveryWay(t, byDefault, cluster(t, rayJob(0, 2)), train), "head", "worker", "worker")
+
+	notElastic := rayJob(4, 2)
+	notElastic.PodGroups[0] = &preemption.PodGroup{Namespace: "ns", Name: "ray"}
+	wantDeleted(t, askEveryWay(t, byDefault, cluster(t, notElastic), train), "head")
+}
+
+func TestRequiredPodCountsTowardsTheMinimum(t *testing.T) {
+	answers := askEveryWay(t, byDefault, cluster(t, rayJob(0, 4)), pod("train", "ads", "", 100, size(6, 72)))
+	wantDeleted(t, answers, times(3, "worker")...)
+}
+
+// Only a dry run knows that the head is in the way, and no single pod of the group stands for it.
+func TestCustomFilterEndsAGroupForItsRequiredPod(t *testing.T) {
+	s := rayJob(0, 3)
+	s.Nodes, s.Pods[3].NodeName, s.Pods[3].Requests = s.Nodes[1:], "a2", size(0, 1)
+	avoidsHead := preemption.PodsFilter("AvoidsHead", true,
+		func(_ *preemption.Pod, _ *preemption.Node, on []*preemption.Pod) preemption.Status {
+			for _, p := range on {
+				if p.Required {
+					return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"a head runs here"}}
+				}
+			}
+			return preemption.Status{}
+		})
+	e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), avoidsHead)}
+	answers := askEveryWay(t, e, cluster(t, s), pod("train", "ads", "", 100, gpus(1)))
+	wantDeleted(t, answers, "head", "worker", "worker", "worker")
+}
+
+func TestCommitKeepsTheRequiredPodOfAGroupThatHasGrown(t *testing.T) {
+	c := cluster(t, rayJob(0, 2))
+	r := askPod(t, byDefault, c, pod("train", "ads", "", 100, size(8, 90)))
+	for _, p := range inGroup("ray", pods(2, "late", "lab", "a2", 0, gpus(1))...) {
+		if err := c.AddPod(p); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := c.Commit(r); !errors.Is(err, preemption.ErrStale) {
+		t.Errorf("got %v, want ErrStale", err)
+	}
+}
+
+func TestSimulationKeepsAGangsRequiredMember(t *testing.T) {
+	s := rayJob(4, 0)
+	s.Pods = nil
+	job := gang("ray", 0, append(list(pod("head", "lab", "", 0, size(0, 90))), pods(2, "worker", "lab", "", 0, size(2, 24))...)...)
+	job.MinCount, job.Required = 2, 1
+	r := settle(t, simulate.World{
+		Cluster: cluster(t, s), Gangs: list(job),
+		Arrivals: list(simulate.Arrival{At: time.Minute, Pod: pod("train", "ads", "", 100, size(8, 90))}),
+	})
+	want(t, "preemptions", len(r.Preemptions), 0)
+}
+
+func TestYoungWorkerDoesNotKeepAnOldJobFromEnding(t *testing.T) {
+	e := preemption.Evaluator{Eligible: preemption.MinRunTime(noon, time.Hour)}
+	withOldPods := func(old int) *preemption.Cluster {
+		s := state{
+			Nodes: machines("a1"), PodGroups: list(group("job", 2)), Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
+			Pods: inGroup("job", pods(4, "worker", "lab", "a1", 0, gpus(2))...),
+		}
+		for i, p := range s.Pods {
+			p.Start = noon.Add(-time.Minute)
+			if i < old {
+				p.Start = noon.Add(-24 * time.Hour)
+			}
+		}
+		return cluster(t, s)
+	}
+	large, small := pod("large", "ads", "", 0, gpus(8)), pod("small", "ads", "", 0, gpus(2))
+	wantDeleted(t, askEveryWay(t, e, withOldPods(3), large), times(4, "worker")...)
+	wantDeleted(t, askEveryWay(t, e, withOldPods(3), small), "worker2") // worker3 is the young one
+
+	// With one old pod the job has had its minimum for only a minute.
+	wantNoPlan(t, askEveryWay(t, e, withOldPods(1), large))
+}

@@ -1,0 +1,95 @@
+package preemption
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"example.com/preemption/internal/reclaim"
+)
+
+// elasticEvictions returns the ways in which an elastic group may lose pods: each terminating pod, then
+// the end of the group, then each running pod that may go alone.
+func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) (list []*eviction) {
+	c := t.cluster
+	g, running := &reclaim.Group{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: math.MinInt32}
+	var ids []int32
+	var spared []*Victim
+	required := 0
+	for i, p := range whole.Pods {
+		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
+		permitted := t.permits(v)
+		if p.Termination != NotTerminating {
+			if permitted {
+				list = append(list, t.newEviction(v, members[i:i+1]))
+			}
+			continue
+		}
+		running.join(p, whole.Nodes[i], v.Priority)
+		ids = append(ids, members[i])
+		if p.Required {
+			required++
+		}
+		if !permitted {
+			spared = append(spared, v)
+		} else if !p.Required {
+			single := t.newEviction(v, members[i:i+1])
+			single.Group = g
+			g.Singles = append(g.Singles, single)
+		}
+	}
+	least := max(minimum, required)
+	g.Surplus, g.EndTakesMore = max(len(ids)-least, 0), len(g.Singles) < len(ids)
+	if len(ids) > 0 && t.permitsEnd(spared, running.Pods, minimum) {
+		g.End = t.newEviction(running, ids)
+		g.End.Group, g.End.Unit = g, t.core(running.Pods, least)
+		list = append(list, g.End)
+	}
+	if g.Surplus == 0 {
+		g.Singles = nil
+	}
+	return append(list, g.Singles...)
+}
+
+// permitsEnd reports whether the pods that may not go alone may go with their whole group.
+func (t *tenancy) permitsEnd(spared []*Victim, running []*Pod, minimum int) bool {
+	if len(spared) == 0 {
+		return true
+	}
+	since := runningSince(running, minimum)
+	return !since.IsZero() && !slices.ContainsFunc(spared, func(v *Victim) bool {
+		ending := *v
+		ending.GroupStart = since
+		return !t.permits(&ending)
+	})
+}
+
+// runningSince returns the time since which so many of the pods have been running, or all of them if
+// they are fewer. It is zero if too few have started.
+func runningSince(pods []*Pod, count int) time.Time {
+	byStart := func(a, b *Pod) int { return cmp.Compare(startOf(a.Start), startOf(b.Start)) }
+	return slices.SortedFunc(slices.Values(pods), byStart)[min(count, len(pods))-1].Start
+}
+
+// core returns what the borrowed rule puts back of a group that ends: its required pods, then its most
+// important ones up to the minimum. For each governed resource that these lack, it also has the most
+// important pod that holds it. Otherwise a launcher without a GPU would decide for its workers.
+func (t *tenancy) core(pods []*Pod, minimum int) []int64 {
+	pods = slices.SortedFunc(slices.Values(pods), func(a, b *Pod) int {
+		byStart := cmp.Compare(startOf(a.Start), startOf(b.Start))
+		byPriority := cmp.Compare(b.Priority, a.Priority)
+		return cmp.Or(compareBools(b.Required, a.Required), byPriority, byStart, compareSeats(a, b))
+	})
+	unit := t.cluster.quotaOf()
+	for i, p := range pods {
+		held, needed := t.cluster.quotaOf(p), i < minimum
+		for r, amount := range held {
+			needed = needed || amount > 0 && unit[r] == 0 && t.plan.Tree().Governed(r)
+		}
+		for r := 0; needed && r < len(unit); r++ {
+			unit[r] = saturated(unit[r], held[r])
+		}
+	}
+	return unit
+}
