@@ -379,7 +379,7 @@ func (c *Cluster) Clone() *Cluster {
 		nominations: maps.Clone(c.nominations),
 		nominees:    maps.Clone(c.nominees),
 		leaving:     maps.Clone(c.leaving),
-		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite), c.groups.custom},
+		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite), c.groups.custom, c.groups.raises},
 		namespaces:  maps.Clone(c.namespaces),
 	}
 	c.topology.cloneTo(&k.topology)

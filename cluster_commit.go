@@ -64,8 +64,8 @@ func (c *Cluster) Commit(r *Result) error {
 // assignment. Members without one keep the nomination that they have.
 //
 // With [ClusterState.CustomGroups] or tenants, the members' [PodGroup] is replaced by a copy whose
-// priority is at least the gang's, so that the nominations hold at that. Members that name no group
-// hold at their own priority.
+// priority is at least the gang's, so that they hold their nominations and run at that priority. This
+// also happens if the gang fits. Members that name no group keep their own priority.
 func (c *Cluster) CommitGroup(r *GangResult) error {
 	if r == nil || slices.ContainsFunc(r.Assignments, func(a Assignment) bool { return a.Pod == nil }) {
 		return errors.New("preemption: commit: the result has an assignment without a pod")
@@ -91,7 +91,7 @@ func (c *Cluster) CommitGroup(r *GangResult) error {
 	if err := m.apply(); err != nil {
 		return err
 	}
-	if r.Nomination == SetNomination && r.Gang != nil && c.beyondUpstream() {
+	if (r.Nomination == SetNomination || r.Outcome == OutcomeFits) && r.Gang != nil && c.beyondUpstream() {
 		for _, a := range r.Assignments {
 			c.raiseGroup(a.Pod, r.Gang.Priority)
 		}
@@ -99,15 +99,16 @@ func (c *Cluster) CommitGroup(r *GangResult) error {
 	return nil
 }
 
-// raiseGroup has the nominations of a member's group hold at a priority. A group that the cluster
-// lacks is added only if the member needs it.
+// raiseGroup makes a member's group hold and run at a priority. A group that the cluster lacks is added
+// only if the member needs it.
 func (c *Cluster) raiseGroup(member *Pod, priority int32) {
 	key := objectKey{member.Namespace, member.Group}
 	raised := PodGroup{Namespace: key.namespace, Name: key.name, Priority: member.Priority}
 	if g := c.groups.pod[key]; g != nil {
 		raised = *g
 	}
-	if member.Group != "" && raised.Priority < priority {
+	unset := raised.Priority == 0 && priority != 0 && member.Priority < priority // a gang's may be negative
+	if member.Group != "" && (raised.Priority < priority || unset) {
 		raised.Priority = priority
 		c.regroup([]objectKey{key}, func() { c.setPodGroup(key, &raised) })
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"sync/atomic"
 
@@ -64,6 +65,7 @@ func (c *Cluster) SetPodGroup(g *PodGroup) error {
 	c.ready()
 	key := objectKey{g.Namespace, g.Name}
 	c.regroup([]objectKey{key}, func() { c.setPodGroup(key, g) })
+	c.followTenants()
 	return nil
 }
 
@@ -75,6 +77,7 @@ func (c *Cluster) RemovePodGroup(namespace, name string) error {
 		return fmt.Errorf("preemption: pod group %s: there is no pod group of that name to remove", key)
 	}
 	c.regroup([]objectKey{key}, func() { c.setPodGroup(key, nil) })
+	c.followTenants()
 	return nil
 }
 
@@ -151,13 +154,36 @@ func (c *Cluster) groupsWithPods(namespace string) []objectKey {
 	return keys
 }
 
+// followTenants ranks the pods of all groups again when the cluster has got its first tenant or lost
+// its last, because that decides whether groups raise their pods.
+func (c *Cluster) followTenants() {
+	raises := c.beyondUpstream()
+	if raises == c.groups.raises {
+		return
+	}
+	keys := slices.SortedFunc(maps.Keys(c.inGroup), func(a, b objectKey) int {
+		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+	})
+	c.regroup(keys, func() { c.groups.raises = raises })
+}
+
+// raisesAnyPod reports whether some bound pod counts at its group's priority instead of its own.
+func (c *Cluster) raisesAnyPod() bool {
+	for id := range c.unitOf {
+		if p := c.pods.at(id).pod; c.groups.runsAt(p) != p.Priority {
+			return true
+		}
+	}
+	return false
+}
+
 // regroup makes a change to the groups and moves the bound pods of those of the
 // pod groups for which it means something: a group's pods share its walk up.
 func (c *Cluster) regroup(keys []objectKey, change func()) {
 	// Pods of two priorities tell whether the group has a say in theirs.
 	standing := func(key objectKey) (m [2]membership) {
-		for i := range m {
-			m[i], _ = c.release.membership(&Pod{Namespace: key.namespace, Group: key.name, Priority: int32(i)}, c.groups)
+		for i, priority := range [...]int32{math.MinInt32, math.MaxInt32} {
+			m[i], _ = c.release.membership(&Pod{Namespace: key.namespace, Group: key.name, Priority: priority}, c.groups)
 		}
 		return m
 	}
@@ -178,9 +204,10 @@ func (c *Cluster) regroup(keys []objectKey, change func()) {
 
 	// All leave, and those that were not of a unit.
 	var touched []*groupUnit
+	seen := make(map[*groupUnit]bool)
 	touch := func(u *groupUnit) {
-		if !slices.Contains(touched, u) {
-			touched = append(touched, u)
+		if !seen[u] {
+			seen[u], touched = true, append(touched, u)
 			c.engine.removeUnit(u)
 		}
 	}
@@ -315,14 +342,14 @@ func (c *Cluster) countAll(u *groupUnit) {
 	}
 }
 
-// ranking returns the effective priority of members: their own, or that of the
+// ranking returns the effective priority of members: what they run at, or that of the
 // highest ancestor found, which the pods of a group share.
 func (c *Cluster) ranking() func(*Pod) int32 {
 	var last *Pod
 	var m membership
 	return func(p *Pod) int32 {
 		if !c.groupRelease().rules().membersRankAsGroup {
-			return p.Priority
+			return c.groups.runsAt(p)
 		}
 		if last == nil || last.Group != p.Group {
 			m, _ = c.release.membership(p, c.groups)

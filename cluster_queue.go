@@ -80,6 +80,7 @@ func (c *Cluster) SetQueue(q *Queue) error {
 		}
 	}
 	c.countQueues(list, tree)
+	c.followTenants()
 	return nil
 }
 
@@ -100,6 +101,7 @@ func (c *Cluster) RemoveQueue(name string) error {
 	tree, err := newQueueTree(list)
 	if err == nil {
 		c.countQueues(list, tree)
+		c.followTenants()
 	}
 	return err
 }

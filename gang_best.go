@@ -106,8 +106,8 @@ func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
 // exactly is the attempt of the exact search, which is for the commonest kind of members.
 func (c *gangChain) exactly() (finding, error) {
 	q := c.gangQuery
-	if q.cluster.engine.table.Costly() || !q.sorted.local || q.coupled() {
-		return finding{}, nil // it adds up priorities, node by node
+	if q.cluster.engine.table.Costly() || !q.sorted.local || q.coupled() || q.cluster.raisesAnyPod() {
+		return finding{}, nil // it adds up the pods' own priorities, node by node
 	}
 	return found(q.inBestDomain(q.domains, func(rival *gangPlan) (*gangPlan, error) {
 		s := newGangSearch(q, q.sorted.commonest())

@@ -8,11 +8,11 @@ import (
 // [Pod.Group].
 type PodGroup struct {
 	Namespace, Name string
-	// Priority ranks the group's victims in release 1.37 alone. Otherwise, also with
-	// [ClusterState.CustomGroups], a group has the highest priority of its pods.
+	// Priority is what the group's pods count at, with [ClusterState.CustomGroups] or tenants, if it is
+	// higher than their own. Set it to [Gang.Priority]: a gang that evicts at 100 and runs at 0 would be
+	// evicted by its own victims. Zero means unset, and raises no running pod.
 	//
-	// With custom groups or tenants a nominated pod holds its place at this priority, if that is
-	// higher than its own. Set it to [Gang.Priority].
+	// Without custom groups or tenants it ranks the group's victims in release 1.37 alone.
 	Priority       int32
 	DisruptionMode DisruptionMode
 	// Parent names the CompositePodGroup of the same namespace above this group.
@@ -55,6 +55,18 @@ type Groups struct {
 	pod       map[objectKey]*PodGroup
 	composite map[objectKey]*CompositePodGroup
 	custom    bool // see [ClusterState.CustomGroups]
+	raises    bool // a group raises the priority of its running pods, as with custom groups or tenants
+}
+
+// runsAt returns the priority that a bound pod counts at: its own, or its group's if that raises it.
+func (g *Groups) runsAt(p *Pod) int32 {
+	if g == nil || !g.raises || p.Group == "" {
+		return p.Priority
+	}
+	if group := g.pod[objectKey{p.Namespace, p.Group}]; group != nil && group.Priority != 0 {
+		return max(p.Priority, group.Priority)
+	}
+	return p.Priority
 }
 
 // forGroups returns the release whose rules these groups, and gangs among them, follow.
@@ -102,7 +114,7 @@ type groupKey struct {
 // at one already seen, or after four levels; problem then says which, and what
 // was found below still holds.
 func (r Release) membership(p *Pod, groups *Groups) (m membership, problem string) {
-	m, r = membership{kind: KindPod, priority: p.Priority}, r.forGroups(groups)
+	m, r = membership{kind: KindPod, priority: groups.runsAt(p)}, r.forGroups(groups)
 	if p.Group == "" || !r.rules().groupsAreAtomic {
 		return m, ""
 	}

@@ -189,8 +189,17 @@ func (t *tenancy) Sort(list []*eviction) {
 		if t.evaluator.Compare != nil && t.ctx.Err() == nil {
 			return t.evaluator.Compare(x, y)
 		}
-		return cmp.Or(cmp.Compare(x.Priority, y.Priority), compareBools(a.Ends(), b.Ends()), CompareImportance(x, y))
+		if d := cmp.Or(cmp.Compare(x.Priority, y.Priority), compareBools(a.Ends(), b.Ends())); d != 0 {
+			return d
+		}
+		// A group may raise a launcher and its workers to one priority. The workers still go first.
+		return cmp.Or(cmp.Compare(ownPriority(x), ownPriority(y)), CompareImportance(x, y))
 	})
+}
+
+// ownPriority returns the highest priority that a victim's pods have without their groups.
+func ownPriority(v *Victim) int32 {
+	return slices.MaxFunc(v.Pods, func(a, b *Pod) int { return cmp.Compare(a.Priority, b.Priority) }).Priority
 }
 
 // compareBools puts false before true.
@@ -345,7 +354,7 @@ func (t *tenancy) costOf(victims ...*Victim) score.Plan {
 			}
 			running++
 			own := score.PlanOfPod(p.Priority, startOf(p.Start))
-			own.Cost = score.TotalOf(p.Cost)
+			own.Top, own.Cost = int64(c.groups.runsAt(p)), score.TotalOf(p.Cost)
 			if t.byPinned {
 				own.Pinned = countPinned(p)
 			}

@@ -29,6 +29,14 @@ func (g groupRules) holdsAt(p *preemption.Pod) int32 {
 	return p.Priority
 }
 
+// runsAt returns the priority of a running pod. A group's priority of zero is unset.
+func (g groupRules) runsAt(p *preemption.Pod) int32 {
+	if at := g.holdsAt(p); at != 0 {
+		return at
+	}
+	return p.Priority
+}
+
 // isOwn reports whether a victim has a running pod that belongs with a member: by its group, or by an
 // atomic group above that.
 func (g groupRules) isOwn(v *preemption.Victim, member *preemption.Pod) bool {

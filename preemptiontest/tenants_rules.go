@@ -305,7 +305,13 @@ func isRequired(p *preemption.Pod) bool { return p.Required }
 
 // rank returns the priority that protects a victim. With tenants a critical pod keeps its own.
 func (t *tenants) rank(v *preemption.Victim) int32 {
-	rank := v.Priority
+	rank := int32(math.MinInt32)
+	for _, p := range v.Pods {
+		rank = max(rank, t.runsAt(p))
+	}
+	if t.state.Release == preemption.Release137 && !t.state.CustomGroups {
+		rank = v.Priority // which in that release is the root group's
+	}
 	for _, p := range v.Pods {
 		if t.hasTenants && p.Priority >= systemCritical {
 			rank = max(rank, p.Priority)
@@ -536,7 +542,7 @@ func (t *tenants) cost(gone podSet) []int64 {
 		if len(devices) > 0 && !slices.ContainsFunc(devices, t.over(p.Queue, before)) {
 			own = 1
 		}
-		top, sum = max(top, int64(p.Priority)), sum+int64(p.Priority)+1<<31
+		top, sum = max(top, int64(t.runsAt(p))), sum+int64(p.Priority)+1<<31
 		cost.Add(cost, big.NewInt(p.Cost))
 	}
 	pinned := int64(0)
@@ -544,7 +550,7 @@ func (t *tenants) cost(gone podSet) []int64 {
 		if p.Pinned() {
 			pinned++
 		}
-		if int64(p.Priority) == top && !p.Start.IsZero() {
+		if int64(t.runsAt(p)) == top && !p.Start.IsZero() {
 			start = min(start, p.Start.UnixNano())
 		}
 	}

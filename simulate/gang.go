@@ -104,6 +104,9 @@ func (s *Simulation) tryGang(t *task) error {
 	}
 	switch r.Outcome {
 	case preemption.OutcomeFits:
+		if err := s.cluster.CommitGroup(r); err != nil {
+			return err
+		}
 		if err := s.disclaimAll(r.ClearNominations); err != nil {
 			return err
 		}

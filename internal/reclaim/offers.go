@@ -65,7 +65,9 @@ func (list Offers) Least(missing int64) (cost score.Plan, possible bool) {
 	for _, o := range list[:n-1] {
 		cost.Sum += o.Cost.Sum
 	}
-	cost.Sum += max(list[n-1].Cost.Sum, score.Weight(int32(cost.Top)))
+	// The one that has the top priority may add little to the sum, if its group has raised it.
+	ofTop := slices.IndexFunc(list, func(o Offer) bool { return o.Cost.Top >= cost.Top })
+	cost.Sum += list[max(n-1, ofTop)].Cost.Sum
 	cost.Pods = int64(n) * fewest
 
 	if slices.ContainsFunc(list, func(o Offer) bool { return o.Cost.Cost != score.Total{} }) {

@@ -78,24 +78,26 @@ func TestSimulationKeepsAGangsRequiredMember(t *testing.T) {
 	want(t, "preemptions", len(r.Preemptions), 0)
 }
 
+func startedAgo(age time.Duration, all []*preemption.Pod) []*preemption.Pod {
+	for _, p := range all {
+		p.Start = noon.Add(-age)
+	}
+	return all
+}
+
 func TestYoungWorkerDoesNotKeepAnOldJobFromEnding(t *testing.T) {
 	e := preemption.Evaluator{Eligible: preemption.MinRunTime(noon, time.Hour)}
 	withOldPods := func(old int) *preemption.Cluster {
 		s := state{
 			Nodes: machines("a1"), PodGroups: list(group("job", 2)), Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
-			Pods: inGroup("job", pods(4, "worker", "lab", "a1", 0, gpus(2))...),
-		}
-		for i, p := range s.Pods {
-			p.Start = noon.Add(-time.Minute)
-			if i < old {
-				p.Start = noon.Add(-24 * time.Hour)
-			}
+			Pods: inGroup("job", append(startedAgo(24*time.Hour, pods(old, "old", "lab", "a1", 0, gpus(2))),
+				startedAgo(time.Minute, pods(4-old, "young", "lab", "a1", 0, gpus(2)))...)...),
 		}
 		return cluster(t, s)
 	}
 	large, small := pod("large", "ads", "", 0, gpus(8)), pod("small", "ads", "", 0, gpus(2))
-	wantDeleted(t, askEveryWay(t, e, withOldPods(3), large), times(4, "worker")...)
-	wantDeleted(t, askEveryWay(t, e, withOldPods(3), small), "worker2") // worker3 is the young one
+	wantDeleted(t, askEveryWay(t, e, withOldPods(3), large), "old", "old", "old", "young")
+	wantDeleted(t, askEveryWay(t, e, withOldPods(3), small), "old")
 
 	// With one old pod the job has had its minimum for only a minute.
 	wantNoPlan(t, askEveryWay(t, e, withOldPods(1), large))

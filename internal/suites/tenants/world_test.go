@@ -102,6 +102,12 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 		g := &preemption.PodGroup{
 			Name: fmt.Sprint("g", i), DisruptionMode: preemption.DisruptAll, MinCount: w.choose(3),
 		}
+		if w.oneIn(3) {
+			g.Priority = int32(w.choose(5))
+		}
+		if w.oneIn(8) {
+			g.DisruptionMode, g.MinCount = preemption.DisruptSingle, 0
+		}
 		w.state.PodGroups, groups[g.Name] = append(w.state.PodGroups, g), w.leaf()
 	}
 	if len(w.state.Queues) == 0 {
@@ -113,11 +119,11 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 		p, n := w.pod(w.leaf()), w.state.Nodes[w.choose(len(w.state.Nodes))]
 		if list := w.state.PodGroups; len(list) > 0 && w.oneIn(2) {
 			p.Group = list[w.choose(len(list))].Name
-			p.Queue = groups[p.Group]
+			p.Queue, p.Required = groups[p.Group], w.oneIn(5)
 		}
 		p.NodeName, p.Start = n.Name, time.Unix(int64(1+w.choose(20)), 0)
-		if w.oneIn(15) {
-			p.Termination = preemption.TerminatingByPreemption
+		if w.oneIn(10) {
+			p.Termination = preemption.TerminatingByPreemption + preemption.Termination(w.choose(2))
 		}
 		for resource, amount := range p.Requests {
 			n.Allocatable[resource] += amount
