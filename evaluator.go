@@ -30,7 +30,7 @@ import (
 //
 // In a cluster with a [Queue] or an elastic [PodGroup], victims follow the rules between tenants,
 // which the manual states in docs/tenants.md. Preempt then evaluates every node unless Orders begins
-// with the default ones.
+// with the default ones, with or without [LowestCost] in second place.
 //
 // It corresponds to the Evaluator of kube-scheduler's preemption package
 // together with the DefaultPreemption plugin.

@@ -250,8 +250,7 @@ func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
 // unitOfPod returns a running plain pod as a unit, mostly without reading the pod.
 func (g *gangProblem) unitOfPod(x columnar.Resident, access reclaim.Access) victimset.Unit {
 	c, t := g.query.cluster, g.query.tenancy()
-	u := victimset.Unit{Cost: score.PlanOfPod(x.Priority, x.Start)}
-	u.Cost.Cost = score.TotalOf(c.engine.table.Cost(x.Ref))
+	u := victimset.Unit{Cost: t.withCost(score.PlanOfPod(x.Priority, x.Start), score.TotalOf(c.engine.table.Cost(x.Ref)))}
 	queue, governed := c.queueOf(x.Ref)
 	own := access == reclaim.Own || x.Priority >= criticalPriority
 	if !own {

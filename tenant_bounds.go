@@ -143,7 +143,7 @@ func (t *tenancy) costToFix(b reclaim.Breach, most reclaim.Access) score.Plan {
 // beat narrows the bounds to plans that may be as good as one of that cost. Its top priority limits
 // theirs only if no criterion before that can be improved on.
 func (b *nodeBounds) beat(cost score.Plan) {
-	if cost.Violations == 0 && (cost.Own == 0 || b.tenancy.plan.Tree().Len() == 1) {
+	if cost.Violations == 0 && !b.tenancy.costFirst && (cost.Own == 0 || b.tenancy.plan.Tree().Len() == 1) {
 		b.top = cost.Top
 	}
 }
@@ -168,11 +168,18 @@ func (b *nodeBounds) read(node int) {
 		}
 		leaving := anyLeaving && c.isLeaving(ref)
 		if access := b.tenancy.accessTo(ref, priority, leaving); access != reclaim.Barred {
-			b.addPod(ref, access, score.PlanOfPod(priority, table.Start(node, i)), leaving, func(dim int) int64 {
-				return table.Request(node, i, dim)
-			})
+			cost := b.withCost(score.PlanOfPod(priority, table.Start(node, i)), score.TotalOf(table.Cost(ref)))
+			b.addPod(ref, access, cost, leaving, func(dim int) int64 { return table.Request(node, i, dim) })
 		}
 	}
+}
+
+// withCost adds a sum of [Pod.Cost] to a bound if that ranks first. Otherwise the bounds leave it out.
+func (b *nodeBounds) withCost(bound score.Plan, cost score.Total) score.Plan {
+	if !b.tenancy.costFirst {
+		return bound
+	}
+	return b.tenancy.withCost(bound, cost)
 }
 
 // readUnit gathers a unit, the i-th of a node's row. The pods of an elastic group come one by one,
@@ -194,7 +201,7 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 	}
 	if !elastic {
 		x := &c.engine.table.Unit(index).Cost
-		cost := score.Plan{Top: x.Highest, Sum: x.Sum, Pods: x.Pods, Start: x.Start}
+		cost := b.withCost(score.Plan{Top: x.Highest, Sum: x.Sum, Pods: x.Pods, Start: x.Start}, x.Cost)
 		if leaving {
 			cost = score.Free
 		}
@@ -207,7 +214,7 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 			continue
 		}
 		p := c.pods.at(id).pod
-		item := boundItem{score.PlanOfPod(p.Priority, startOf(p.Start)), access, none}
+		item := boundItem{b.withCost(score.PlanOfPod(p.Priority, startOf(p.Start)), score.TotalOf(p.Cost)), access, none}
 		if c.isLeaving(id) {
 			item.cost = score.Free
 		}

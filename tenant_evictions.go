@@ -21,6 +21,7 @@ type tenancy struct {
 	preemptor *Pod  // for a gang, its first member
 	priority  int32 // for a gang, the group's
 	byCost    bool  // Pod.Cost counts
+	costFirst bool  // it ranks before the top priority
 	byPinned  bool  // Pod.Pinned counts
 	nominees
 
@@ -51,6 +52,7 @@ func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, 
 		ofPod: make(map[int32]*eviction), ofUnit: make(map[*groupUnit][]*eviction), under: make(map[int][]int32),
 		pools: make(map[int][]*eviction), pdbs: make(map[*budgetEntry]int32), reasons: make(map[reclaim.Breach]string),
 	}
+	t.costFirst = c.hasTenants() && c.compiled().table.Costly() && costLeads(e.Orders)
 	use, nominated := c.queues.usage, c.queues.nominated
 	if len(c.queues.list) == 0 {
 		use, nominated = quota.NewUsage(noQueues), quota.NewUsage(noQueues)
@@ -62,6 +64,18 @@ func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, 
 	})
 	t.enterNominees(members)
 	return t
+}
+
+// costLeads reports whether the orders ask for the lowest cost before the lowest top priority.
+func costLeads(orders []Order) bool {
+	at := slices.IndexFunc(orders, LowestCost.same)
+	return at >= 0 && !slices.ContainsFunc(orders[:at], LowestHighestPriority.same)
+}
+
+// withCost returns a plan with a sum of [Pod.Cost], ranked as the orders say.
+func (t *tenancy) withCost(plan score.Plan, cost score.Total) score.Plan {
+	plan.Cost, plan.CostFirst = cost, t.costFirst
+	return plan
 }
 
 // request adds members to the plan (+1), or takes them out (-1).
@@ -189,7 +203,8 @@ func (t *tenancy) Sort(list []*eviction) {
 		if t.evaluator.Compare != nil && t.ctx.Err() == nil {
 			return t.evaluator.Compare(x, y)
 		}
-		if d := cmp.Or(cmp.Compare(x.Priority, y.Priority), compareBools(a.Ends(), b.Ends())); d != 0 {
+		byCost := a.Cost.CompareLeadingCost(b.Cost)
+		if d := cmp.Or(byCost, cmp.Compare(x.Priority, y.Priority), compareBools(a.Ends(), b.Ends())); d != 0 {
 			return d
 		}
 		// A group may raise a launcher and its workers to one priority. The workers still go first.
@@ -354,7 +369,8 @@ func (t *tenancy) costOf(victims ...*Victim) score.Plan {
 			}
 			running++
 			own := score.PlanOfPod(p.Priority, startOf(p.Start))
-			own.Top, own.Cost = int64(c.groups.runsAt(p)), score.TotalOf(p.Cost)
+			own = t.withCost(own, score.TotalOf(p.Cost))
+			own.Top = int64(c.groups.runsAt(p))
 			if t.byPinned {
 				own.Pinned = countPinned(p)
 			}

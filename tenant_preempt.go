@@ -33,7 +33,7 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	criteria := leadingCriteria(e.Orders)
 	begin := func() *tenancy {
 		t := e.newTenancy(ctx, c, preemptor.Priority, preemptor)
-		t.byCost = slices.Contains(criteria, best.Cost)
+		t.byCost = t.costFirst || slices.Contains(criteria, best.Cost)
 		t.byPinned = slices.ContainsFunc(e.Orders, FewestPinned.same)
 		t.request(+1, preemptor)
 		t.survey()
@@ -44,7 +44,7 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	a.limit = a.fixed.breachStatus(a.fixed.plan.OverLimit())
 	if e.Victims == VictimsBest {
 		a.goal.compare, a.goal.steps = comparePlans(criteria), bestPlanSteps
-		a.goal.reordered = !slices.Equal(criteria, best.Default)
+		a.goal.reordered = !ranksAsPlans(criteria)
 	}
 	return a
 }
@@ -89,9 +89,17 @@ func (a *podArbiter) selectOn(test *fitTest, node int, prepared Prepared) (Selec
 	return selection, nil
 }
 
+// costAfterViolations is the default criteria with the cost in second place.
+var costAfterViolations = slices.Insert(slices.Clone(best.Default), 1, best.Cost)
+
+// ranksAsPlans reports whether criteria order plans as [score.Plan.Compare] does, so that its bounds hold.
+func ranksAsPlans(criteria []best.Criterion) bool {
+	return slices.Equal(criteria, best.Default) || slices.Equal(criteria, costAfterViolations)
+}
+
 // comparePlans returns the order of plans for built-in Orders.
 func comparePlans(criteria []best.Criterion) func(a, b score.Plan) int {
-	if slices.Equal(criteria, best.Default) {
+	if ranksAsPlans(criteria) {
 		return score.Plan.Compare
 	}
 	return func(a, b score.Plan) int {
@@ -230,7 +238,7 @@ func (t *tenancy) gaveUp() bool {
 // preemptByBounds is preemptFast for a cluster with tenants, where priority bounds nothing. It
 // takes a bound of every node, and searches those that may beat the best so far.
 func (e *Evaluator) preemptByBounds(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, bool) {
-	if e.Sampling != nil || e.extended(preemptor) || !slices.Equal(leadingCriteria(e.Orders), best.Default) {
+	if e.Sampling != nil || e.extended(preemptor) || !ranksAsPlans(leadingCriteria(e.Orders)) {
 		return nil, false
 	}
 	a := e.newArbiter(ctx, c, preemptor).(*podArbiter)
@@ -254,7 +262,7 @@ func (e *Evaluator) preemptByBounds(ctx context.Context, c *Cluster, preemptor *
 
 // bestNode finds the best candidate. It searches only the nodes whose bound may beat the best so far.
 func (a *podArbiter) bestNode(f *fastSearch) *Result {
-	c, ties := f.cluster, len(f.Orders) > len(best.Default)
+	c, ties := f.cluster, len(f.Orders) > len(leadingCriteria(f.Orders))
 	bounds := a.fixed.newBounds(f.preemptor, true, nil, nil)
 	var leaders []*Candidate
 	least := score.Unreachable
@@ -283,7 +291,10 @@ func (a *podArbiter) bestNode(f *fastSearch) *Result {
 			continue
 		}
 		cost := a.fixed.costOf(k.Victims...)
-		cost.Violations, cost.Cost = int64(k.Violations), score.Total{}
+		cost.Violations = int64(k.Violations)
+		if !cost.CostFirst {
+			cost.Cost = score.Total{} // LowestCost is not among the leading orders
+		}
 		if !mayWin(cost) {
 			continue
 		}

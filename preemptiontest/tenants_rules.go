@@ -46,7 +46,7 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 		cluster: c, evaluator: e, gang: g, home: g.Members[0].Queue, queues: map[string]*preemption.Queue{"": {}},
 	}
 	t.groupRules, t.evictable = groupRulesOf(state), podSet{}
-	t.orders = slices.Insert(preemption.DefaultOrders(), 2, preemption.LowestCost)
+	t.orders = gangOrders(e, t.hasTenants)
 	for _, q := range state.Queues {
 		t.queues[q.Name] = q
 	}
@@ -77,6 +77,17 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 		}
 	}
 	return t
+}
+
+// gangOrders returns the orders of a gang's plans. Cost follows the top priority, unless the cluster has
+// tenants and the evaluator asks for the cost first.
+func gangOrders(e *preemption.Evaluator, hasTenants bool) []preemption.Order {
+	cost, top := preemption.LowestCost, preemption.LowestHighestPriority
+	first := slices.IndexFunc(e.Orders, func(o preemption.Order) bool { return o.Name == cost.Name || o.Name == top.Name })
+	if hasTenants && first >= 0 && e.Orders[first].Name == cost.Name {
+		return slices.Insert(preemption.DefaultOrders(), 1, cost)
+	}
+	return slices.Insert(preemption.DefaultOrders(), 2, cost)
 }
 
 func (t *tenants) isMember(p *preemption.Pod) bool {

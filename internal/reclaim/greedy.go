@@ -1,6 +1,7 @@
 package reclaim
 
 import (
+	"iter"
 	"slices"
 
 	"example.com/preemption/internal/score"
@@ -14,7 +15,7 @@ func (s *Search) greedy() {
 	if _, possible := s.scarcest(score.Free); !possible {
 		return
 	}
-	for _, e := range s.twiceFirst(slices.Clone(s.Nearby), s.Plan.Unmet()) {
+	for e := range s.violationsLast(s.payingTwiceFirst(slices.Clone(s.Nearby), s.Plan.Unmet())) {
 		if !s.short() || s.stopped() {
 			break
 		}
@@ -35,6 +36,23 @@ func (s *Search) greedy() {
 	}
 }
 
+// violationsLast goes through a list that is ordered by cost, but puts off each eviction that would
+// violate a PDB when its turn comes. The replicas of a service are cheap and so stand together at the
+// front, where more of them would be taken than their PDB allows.
+func (s *Search) violationsLast(list []*Eviction) iter.Seq[*Eviction] {
+	return func(yield func(*Eviction) bool) {
+		var later []*Eviction
+		for _, e := range list {
+			if e.Cost.CostFirst && !e.Taken() && s.Plan.Violates(e) {
+				later = append(later, e)
+			} else if !yield(e) {
+				return
+			}
+		}
+		slices.Values(later)(yield)
+	}
+}
+
 // helps reports whether an eviction frees some of what is missing.
 func (s *Search) helps(e *Eviction) bool {
 	for lack, missing := range s.missing {
@@ -52,7 +70,7 @@ func (s *Search) fix(b Breach) bool {
 		return false
 	}
 	left := b.Owed
-	for _, e := range s.Cluster.Pool(b.Queue) {
+	for e := range s.violationsLast(s.Cluster.Pool(b.Queue)) {
 		amount := s.Plan.Fixes(e, b)
 		if amount == 0 || !s.usable(e) {
 			continue

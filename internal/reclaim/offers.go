@@ -73,7 +73,7 @@ func (list Offers) Least(missing int64) (cost score.Plan, possible bool) {
 	if slices.ContainsFunc(list, func(o Offer) bool { return o.Cost.Cost != score.Total{} }) {
 		slices.SortFunc(list, func(a, b Offer) int { return a.Cost.Cost.Compare(b.Cost.Cost) })
 		for _, o := range list[:n] {
-			cost.Cost = cost.Cost.Plus(o.Cost.Cost)
+			cost.Cost, cost.CostFirst = cost.Cost.Plus(o.Cost.Cost), cost.CostFirst || o.Cost.CostFirst
 		}
 	}
 	return cost, true

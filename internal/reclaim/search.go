@@ -93,7 +93,7 @@ func (p *Plan) Price(c Cluster) score.Plan {
 
 // Run searches, and leaves the plan and Room as they were. A greedy pass finds most first plans, at
 // any size, and the branch and bound the others and better ones. Where that is cut short, the
-// search over sets gets a try: it does not lose itself among the subsets of many small pods.
+// search over sets gets a try, because it does not have to go through the subsets of many small pods.
 func (s *Search) Run() {
 	s.settled = slices.Clone(s.Plan.Evictions)
 	defer s.enter()()
@@ -291,7 +291,7 @@ func (s *Search) extend() {
 	}
 	switch {
 	case s.short():
-		s.branch(s.twiceFirst(helpers, unmet), s.usable)
+		s.branch(s.payingTwiceFirst(helpers, unmet), s.usable)
 	case unmet.Found():
 		helps := func(e *Eviction) bool { return s.usable(e) && s.Plan.Fixes(e, unmet) > 0 }
 		s.branch(s.Cluster.Pool(unmet.Queue), helps)
@@ -302,9 +302,9 @@ func (s *Search) extend() {
 	}
 }
 
-// twiceFirst moves to the front those that free room and the quota that is unmet, but keeps waiting
-// before evicting and PDB violations last.
-func (s *Search) twiceFirst(list []*Eviction, unmet Breach) []*Eviction {
+// payingTwiceFirst moves to the front the evictions that free both room and the quota that is owed. It
+// keeps waiting before evicting, and PDB violations last.
+func (s *Search) payingTwiceFirst(list []*Eviction, unmet Breach) []*Eviction {
 	if !unmet.Found() {
 		return list
 	}

@@ -17,6 +17,8 @@ type Plan struct {
 	Start      int64 // the earliest among the pods of the top priority; later is better
 	Waits      int64 // terminating pods, which add to nothing else
 	Pinned     int64 // pods that are tied to their node, where that counts; [Plan.Compare] ignores it
+	// CostFirst moves Cost before Top. A decision sets it on every plan that has a Cost, or on none.
+	CostFirst bool
 }
 
 // Free is the plan without victims.
@@ -44,7 +46,7 @@ func (p Plan) Plus(o Plan) Plan {
 	p.Violations += o.Violations
 	p.Own = max(p.Own, o.Own)
 	p.Ended += o.Ended
-	p.Cost = p.Cost.Plus(o.Cost)
+	p.Cost, p.CostFirst = p.Cost.Plus(o.Cost), p.CostFirst || o.CostFirst
 	p.Sum += o.Sum
 	p.Pods += o.Pods
 	p.Waits += o.Waits
@@ -72,6 +74,7 @@ func (p Plan) Compare(o Plan) int {
 	return cmp.Or(
 		cmp.Compare(p.Violations, o.Violations),
 		cmp.Compare(p.Own, o.Own),
+		p.CompareLeadingCost(o),
 		cmp.Compare(p.Top, o.Top),
 		cmp.Compare(p.Ended, o.Ended),
 		p.Cost.Compare(o.Cost),
@@ -79,4 +82,12 @@ func (p Plan) Compare(o Plan) int {
 		cmp.Compare(p.Pods, o.Pods),
 		cmp.Compare(o.Start, p.Start),
 		cmp.Compare(p.Waits, o.Waits))
+}
+
+// CompareLeadingCost compares the costs if they come before the top priority, and is zero otherwise.
+func (p Plan) CompareLeadingCost(o Plan) int {
+	if !p.CostFirst && !o.CostFirst {
+		return 0
+	}
+	return p.Cost.Compare(o.Cost)
 }

@@ -41,8 +41,12 @@ const (
 // price returns what a unit would add to the price of the victims.
 func (s *Search) price(unit int32) float64 {
 	u := &s.problem.Units[unit]
+	ending := float64(priceOfEnding)
+	if u.Cost.CostFirst {
+		ending = priceOfCost / 2
+	}
 	price := float64(u.Cost.Sum+u.Cost.Pods+u.Cost.Waits) + float64(u.Cost.Cost.Capped())*priceOfCost +
-		float64(u.Cost.Ended)*priceOfEnding
+		float64(u.Cost.Ended)*ending
 	if s.mostViolations > 0 {
 		price += float64(s.addedViolations(u)) * priceOfViolation
 	}

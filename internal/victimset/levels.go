@@ -72,28 +72,52 @@ func (s *Search) bestLevel() attempt {
 	return better(best, s.narrowest(best.cost.Violations))
 }
 
-// narrowest returns the best attempt with at most so many violations: without victims in the own
-// queue if that is possible, and up to the lowest priority that is enough.
+// narrowest returns the best attempt with at most so many violations, and without victims in the own
+// queue if that is possible.
 func (s *Search) narrowest(violations int64) attempt {
 	best := failed
 	for own := int64(0); own <= 1 && best.deficit > 0; own++ {
-		tops := s.tops(own)
-		succeeds := func(i int) bool {
-			a := s.within(level{violations, own, tops[i]})
-			best = better(best, a)
-			return a.deficit == 0
+		upTo := func(top int64) attempt { return s.within(level{violations, own, top}) }
+		if s.costFirst {
+			best = better(best, cheapest(s.tops(own), upTo))
+		} else {
+			best = better(best, lowest(s.tops(own), upTo))
 		}
+	}
+	return best
+}
 
-		// Mostly the lowest priorities are enough, and looking at them alone is cheap. So the
-		// steps upwards double, and the last one is bisected.
-		from, to := 0, 0
-		for to < len(tops) && !succeeds(to) {
-			from = to + 1
-			to = max(from, min(to+1+to/2, len(tops)-1))
+// lowest returns the best attempt up to the lowest of the priorities that is enough. Mostly the lowest
+// ones are, and looking at them alone is cheap. So the steps upwards double, and the last is bisected.
+func lowest(tops []int64, upTo func(top int64) attempt) attempt {
+	best := failed
+	succeeds := func(i int) bool {
+		a := upTo(tops[i])
+		best = better(best, a)
+		return a.deficit == 0
+	}
+	from, to := 0, 0
+	for to < len(tops) && !succeeds(to) {
+		from = to + 1
+		to = max(from, min(to+1+to/2, len(tops)-1))
+	}
+	if to < len(tops) {
+		sort.Search(to-from, func(i int) bool { return succeeds(from + i) })
+	}
+	return best
+}
+
+// cheapest returns the best attempt where cost comes before priority. It admits all priorities first.
+// Lower ones only break ties, so it goes down for as long as that finds a better plan.
+func cheapest(tops []int64, upTo func(top int64) attempt) attempt {
+	best := failed
+	for len(tops) > 0 {
+		a := upTo(tops[len(tops)-1])
+		if a.deficit > 0 || best.compare(a) < 0 {
+			return better(best, a)
 		}
-		if to < len(tops) {
-			sort.Search(to-from, func(i int) bool { return succeeds(from + i) })
-		}
+		below, _ := slices.BinarySearch(tops, a.cost.Top)
+		best, tops = a, tops[:below]
 	}
 	return best
 }

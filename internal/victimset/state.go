@@ -18,6 +18,8 @@ type Search struct {
 	dims    int
 	ofUnit  []int32   // by unit: its first share; one more at the end
 	onNode  [][]int32 // shares
+	// costFirst says that the units' costs rank before their priorities.
+	costFirst bool
 
 	// What the level admits; see levels.go.
 	admitted       []bool  // by unit
@@ -67,6 +69,7 @@ func New(p *Problem) *Search {
 	}
 	for u := range p.Units {
 		s.ofUnit[u+1] += s.ofUnit[u]
+		s.costFirst = s.costFirst || p.Units[u].Cost.CostFirst
 	}
 	lists := make([]int32, len(p.Shares))
 	for n, node := range p.Nodes {
