@@ -239,14 +239,14 @@ func (m *commitment) forget(p *Pod) {
 	}
 }
 
-// clear takes the nomination from pods of lower priority: to one of these nodes or, for quota in the
-// preemptor's queue, to any.
+// clear takes the nomination from pods that yield: to one of these nodes or, if they share quota with the
+// preemptor, to any.
 func (m *commitment) clear(pods []*Pod, preemptor *Pod, nodes ...*Node) {
 	c := m.cluster
 	for _, p := range pods {
 		to := c.nominationOf(p)
 		i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Name == to })
-		forQuota := len(c.queues.list) > 0 && to != "" && preemptor != nil && preemptor.Queue == p.Queue
+		forQuota := to != "" && preemptor != nil && c.shareQuota(preemptor, p)
 		if id := m.find(stepClearNomination, p, nodes[max(i, 0)].Name); id >= 0 {
 			if i < 0 && !forQuota {
 				m.refuse(stepClearNomination, p, nodes[0].Name, fmt.Errorf("%w: it is not nominated to the node", ErrStale))

@@ -245,6 +245,20 @@ func (c *Cluster) queueOf(id int32) (q int, governed bool) {
 	return int(max(x, ^x)), x >= 0
 }
 
+// shareQuota reports whether two pods count in one queue: their leaf, or an ancestor of both leaves.
+func (c *Cluster) shareQuota(a, b *Pod) bool {
+	if len(c.queues.list) == 0 {
+		return false
+	}
+	tree := c.queues.usage.Tree
+	root, _ := tree.Find(a.Queue)
+	for tree.Parent(root) != quota.None {
+		root = tree.Parent(root)
+	}
+	leaf, _ := tree.Find(b.Queue)
+	return tree.Contains(root, leaf)
+}
+
 // quotaOf sums what pods use in their queues, by resource. Bound pods that are terminating use nothing.
 func (c *Cluster) quotaOf(pods ...*Pod) []int64 {
 	if len(c.queues.list) == 0 {

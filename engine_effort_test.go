@@ -109,7 +109,7 @@ func TestGangGetsTheBestRack(t *testing.T) {
 			if r.Outcome != OutcomePreempt {
 				return score.Unreachable
 			}
-			return new(Evaluator).newTenancy(t.Context(), c, g.Priority, g.Members...).costOf(r.Victims...)
+			return new(Evaluator).newTenancy(t.Context(), c, g).costOf(r.Victims...)
 		}
 		var each []score.Plan
 		for rack := range racks {

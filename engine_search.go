@@ -2,6 +2,7 @@ package preemption
 
 import (
 	"context"
+	"math"
 
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/columnar"
@@ -126,6 +127,10 @@ func (f *fastSearch) aim() bool {
 	var complete bool
 	f.search.Priority = ceiling(f.preemptor.Priority, f.AnyPriority)
 	f.search.Raised = int64(f.search.Priority) - int64(f.preemptor.Priority)
+	if f.tenants != nil && f.tenants.outranksNominees() {
+		// The table would let nominees hold by priority. It is told that none does, and dry runs decide.
+		f.search.Raised = int64(f.search.Priority) - math.MaxInt32
+	}
 	f.search.Demands, f.beyond, complete = f.cluster.engine.demandsOf(f.preemptor, f.search.Demands[:0], f.beyond[:0])
 	f.dryRuns = f.active.dryRun || !complete || f.cluster.nomineesHoldMore()
 	f.search.Open, f.search.Self, f.search.Blocked = f.opened, nil, nil
@@ -299,7 +304,7 @@ func (f *fastSearch) clashes(s *nodeSlot, stays func(*Pod) bool) bool {
 		return false
 	}
 	for _, p := range f.cluster.nominated[s.node.Name] {
-		if p.Priority >= f.preemptor.Priority && !samePod(p, f.preemptor) && clashes(f.ports, p.HostPorts) > 0 {
+		if clashes(f.ports, p.HostPorts) > 0 && f.holds(p) {
 			return true
 		}
 	}

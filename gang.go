@@ -332,7 +332,7 @@ func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gan
 	q.sizes = sync.OnceValue(q.findSizes)
 	q.violating, q.problems = sync.OnceValues(q.findViolating), make(map[bool]*gangProblem)
 	q.tenancy = sync.OnceValue(func() *tenancy {
-		t := e.newTenancy(ctx, c, g.Priority, g.Members...)
+		t := e.newTenancy(ctx, c, g)
 		t.byCost = true
 		return t
 	})
@@ -512,8 +512,10 @@ func (q *gangQuery) holding(m *Pod, n *Node) (held []*Pod) {
 }
 
 func (q *gangQuery) holds(nominee, m *Pod, priority int32) bool {
-	c := q.cluster
-	return !c.yields(nominee, m, priority) || len(c.queues.list) > 0 && q.tenancy().kept[nominee]
+	if len(q.cluster.queues.list) > 0 {
+		return !q.tenancy().yields(nominee, m, priority)
+	}
+	return !q.cluster.yields(nominee, m, priority)
 }
 
 // holdingAgainstAny returns the nominees that hold their place on a node against some member, and

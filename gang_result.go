@@ -264,11 +264,13 @@ func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
 // consequences returns the nominations that a plan clears, and who had borrowed what it reclaims.
 func (q *gangQuery) consequences(p *gangPlan) (cleared []*Pod, borrowings []Borrowing) {
 	c := q.cluster
-	if len(p.victims) > 0 && (c.beyondUpstream() || c.groupRelease().rules().gangsClearNominations) {
-		for i, n := range p.nodes {
-			if n != nil && len(c.nominated[n.Name]) > 0 && !slices.Contains(p.nodes[:i], n) {
-				cleared = append(cleared, q.yieldingOn(n, p.nodes)...)
-			}
+	clears := c.hasTenants()
+	if len(p.victims) > 0 {
+		clears = c.beyondUpstream() || c.groupRelease().rules().gangsClearNominations
+	}
+	for i, n := range p.nodes {
+		if clears && n != nil && len(c.nominated[n.Name]) > 0 && !slices.Contains(p.nodes[:i], n) {
+			cleared = append(cleared, q.clearedOn(n, p)...)
 		}
 	}
 	if len(c.queues.list) == 0 {
@@ -280,16 +282,22 @@ func (q *gangQuery) consequences(p *gangPlan) (cleared []*Pod, borrowings []Borr
 	return t.displaced(cleared, p.victims), t.borrowings(p.victims)
 }
 
-// yieldingOn returns the nominees that give way, at the gang's priority, to all members on a node.
-func (q *gangQuery) yieldingOn(n *Node, nodes []*Node) []*Pod {
-	return slices.DeleteFunc(slices.Clone(q.cluster.nominated[n.Name]), func(nominee *Pod) bool {
-		for i, m := range q.gang.Members {
-			if nodes[i] == n && q.holds(nominee, m, q.gang.Priority) {
-				return true
-			}
+// clearedOn returns the nominees that lose their nomination to a node. They are those that give way, at the
+// gang's priority, to all members there. If the plan evicts nobody, they are only those whose room it takes.
+func (q *gangQuery) clearedOn(n *Node, p *gangPlan) []*Pod {
+	var there []*Pod
+	for i, m := range q.gang.Members {
+		if p.nodes[i] == n {
+			there = append(there, m)
 		}
-		return q.gang.member(nominee)
+	}
+	holding, yielding := splitNominees(q.cluster.nomineesBeside(n, q.gang.Members...), func(nominee *Pod) bool {
+		return !slices.ContainsFunc(there, func(m *Pod) bool { return q.holds(nominee, m, q.gang.Priority) })
 	})
+	if len(p.victims) > 0 {
+		return yielding
+	}
+	return q.cluster.crowdedOut(n, there, holding, yielding)
 }
 
 // members returns those that are placed.

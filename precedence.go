@@ -125,7 +125,7 @@ func (c *Cluster) nomineesHoldMore() bool {
 
 // yields is the function of that name with what groups and queues add: outside the quotas a
 // nomination yields to a higher priority, and a ByPriority pod takes the place of one that borrows.
-// Rule 7 may still protect a nominee; see [nominees].
+// The rules between tenants have the last word; see [nominees].
 func (c *Cluster) yields(nominated, preemptor *Pod, priority int32) bool {
 	at := c.nomineePriority(nominated)
 	switch {

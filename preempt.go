@@ -68,7 +68,7 @@ func (e *Evaluator) preemptFew(ctx context.Context, c *Cluster, preemptor *Pod) 
 // ordersIn returns the orders by which candidates are chosen.
 func (e *Evaluator) ordersIn(c *Cluster, preemptor *Pod) []Order {
 	if c.hasTenants() {
-		return e.newTenancy(context.Background(), c, preemptor.Priority, preemptor).orders()
+		return e.newTenancy(context.Background(), c, gangOfOne(preemptor)).orders()
 	}
 	return e.orders()
 }

@@ -38,8 +38,10 @@ type arbiter interface {
 	legal(victims []*Victim) bool
 	// passes is the last check of a candidate of selectOn, given a fresh fit test.
 	passes(k *Candidate, test *fitTest) (bool, error)
-	// keeps reports whether rule 7 lets a nominee of lower priority keep its place.
-	keeps(nominee *Pod) bool
+	// yields reports whether a nominee gives up its place to the pod.
+	yields(nominee *Pod) bool
+	// outranksNominees reports whether some nominee may yield although its priority is not lower.
+	outranksNominees() bool
 	orders() []Order
 	complete(r *Result)
 }
@@ -276,12 +278,21 @@ func (q *query) testOn(n *Node, run DryRun, runs *int) fitTest {
 // holding returns the pods nominated to a node that keep their place against the preemptor.
 func (q *query) holding(n *Node) (held []*Pod) {
 	for _, p := range q.cluster.nominated[n.Name] {
-		kept := !q.cluster.yields(p, q.preemptor, q.preemptor.Priority) || q.tenants != nil && q.tenants.keeps(p)
-		if kept && !samePod(p, q.preemptor) {
+		if q.holds(p) {
 			held = append(held, p)
 		}
 	}
 	return held
+}
+
+func (q *query) holds(nominee *Pod) bool {
+	if samePod(nominee, q.preemptor) {
+		return false
+	}
+	if q.tenants != nil {
+		return !q.tenants.yields(nominee)
+	}
+	return !q.cluster.yields(nominee, q.preemptor, q.preemptor.Priority)
 }
 
 // begin returns the node's dry run, the same for both phases: judging leaves it

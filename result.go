@@ -44,8 +44,9 @@ type Result struct {
 	// important first. See [Result.GraceLeft].
 	Waiting []*Pod
 	// ClearNominations are the pods of lower priority nominated to the node. They
-	// lose their claim to the room that is made. With queues it also lists the nominees of the
-	// preemptor's queue, on any node, whose quota it needs, even if the outcome is that it fits.
+	// lose their claim to the room that is made. With tenants they are the nominees that yield to
+	// the preemptor, whatever their priority: those on the node, and those elsewhere whose quota it
+	// needs. A preemptor that fits then lists those whose room or quota it takes.
 	ClearNominations []*Pod
 	// Nomination says what becomes of the preemptor's own nomination.
 	Nomination Nomination

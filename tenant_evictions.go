@@ -46,7 +46,8 @@ var noQueues, _ = quota.New(nil)
 
 // newTenancy begins a plan that places none of the members. Their own nominations are no use: they
 // are being placed again.
-func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, members ...*Pod) *tenancy {
+func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, g *Gang) *tenancy {
+	members, priority := g.Members, g.Priority
 	t := &tenancy{
 		evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority,
 		ofPod: make(map[int32]*eviction), ofUnit: make(map[*groupUnit][]*eviction), under: make(map[int][]int32),
@@ -62,9 +63,12 @@ func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, priority int32, 
 		Queue: home, Standing: c.standingOf(t.preemptor.Queue, priority), AnyClaim: e.AnyClaim,
 		Respect: e.Budgets == BudgetsRespected, Wanted: c.quotaOf(members...), Evictable: t.evictable,
 	})
-	t.enterNominees(members)
+	t.enterNominees(members, g.mayPreempt())
 	return t
 }
+
+// gangOfOne returns a single pod as a gang, which is all that it is to the rules between tenants.
+func gangOfOne(p *Pod) *Gang { return &Gang{Priority: p.Priority, Members: []*Pod{p}} }
 
 // costLeads reports whether the orders ask for the lowest cost before the lowest top priority.
 func costLeads(orders []Order) bool {

@@ -1,21 +1,31 @@
 package preemption
 
 import (
-	"cmp"
 	"slices"
+
+	"example.com/preemption/internal/reclaim"
 )
 
-// nominees are the nominated pods of lower priority in a preemptor's own queue. They cost nothing to
-// evict, so they give up their room and their quota, on any node, unless rule 7 protects them.
+// nominees are the nominated pods that a preemptor's queue has a say about. They cost nothing to evict, so
+// two kinds give up their room and their quota, on any node: those of lower priority in its own queue,
+// unless the stay rule protects them, and those of other queues that it could reclaim from once they ran.
 type nominees struct {
-	lower    []*Pod // the most important first
-	yielding []*Pod // of these
-	kept     map[*Pod]bool
+	lower    []*Pod        // of its own queue, the most important first
+	yielding []*Pod        // those of lower that yield, then those of other queues; the most important first
+	verdicts map[*Pod]bool // whether a nominee yields; others go by [Cluster.yields]
+}
+
+// yields reports whether a nominee gives up its place to a member that asks at a priority.
+func (t *tenancy) yields(nominee, member *Pod, priority int32) bool {
+	if verdict, judged := t.verdicts[nominee]; judged {
+		return verdict
+	}
+	return t.cluster.yields(nominee, member, priority)
 }
 
 // enterNominees takes the members' own nominations out of the plan, and frees the quota of the
 // nominees that yield.
-func (t *tenancy) enterNominees(members []*Pod) {
+func (t *tenancy) enterNominees(members []*Pod, mayPreempt bool) {
 	c := t.cluster
 	if len(c.queues.list) == 0 || len(c.nominations) == 0 {
 		return
@@ -28,23 +38,69 @@ func (t *tenancy) enterNominees(members []*Pod) {
 			t.plan.Forget(q, c.quotaOf(c.pods.at(id).pod))
 		}
 	}
+	var foreign []*Pod
 	for id := range c.nominations {
-		if p := c.pods.at(id).pod; !own[id] && p.Queue == t.preemptor.Queue && c.nomineePriority(p) < t.priority {
+		p := c.pods.at(id).pod
+		switch at := c.nomineePriority(p); {
+		case own[id]:
+		case p.Queue == t.preemptor.Queue && at < t.priority:
 			t.lower = append(t.lower, p)
+		case p.Queue != t.preemptor.Queue && c.standingOf(p.Queue, at) == reclaim.InQuota:
+			foreign = append(foreign, p)
 		}
 	}
-	slices.SortFunc(t.lower, func(a, b *Pod) int {
-		return cmp.Or(cmp.Compare(c.nomineePriority(b), c.nomineePriority(a)), compareSeats(a, b))
-	})
-	t.kept = make(map[*Pod]bool)
+	c.sortNominees(t.lower)
+	t.verdicts = make(map[*Pod]bool)
 	for _, p := range t.lower {
-		if t.plan.Stays(c.quotaOf(p), t.plan.Wanted).Found() {
-			t.kept[p] = true
+		t.verdicts[p] = !t.plan.Stays(c.quotaOf(p), t.plan.Wanted).Found()
+		if t.verdicts[p] {
+			t.yielding = append(t.yielding, p)
+			t.yield(p, +1)
+		}
+	}
+	if mayPreempt && t.plan.Standing == reclaim.InQuota {
+		t.enterBorrowers(foreign)
+	}
+}
+
+// enterBorrowers lets those nominees of other queues yield that would borrow what the preemptor can claim.
+func (t *tenancy) enterBorrowers(foreign []*Pod) {
+	t.cluster.sortNominees(foreign)
+	jobs := byGroup(foreign)
+	nominees := make([]reclaim.Nominee, len(jobs))
+	for i, job := range jobs {
+		nominees[i].Queue, _ = t.plan.Tree().Find(job[0].Queue)
+		nominees[i].Amounts = t.cluster.quotaOf(job...)
+	}
+	for i, yields := range t.plan.Borrowers(nominees) {
+		if !yields {
 			continue
 		}
-		t.yielding = append(t.yielding, p)
-		t.plan.Yield(c.quotaOf(p), +1)
+		for _, p := range jobs[i] {
+			t.verdicts[p], t.yielding = true, append(t.yielding, p)
+			t.yield(p, +1)
+		}
 	}
+}
+
+// byGroup gathers the pods of each group, in the order of their first pods. A pod without a group is alone.
+func byGroup(pods []*Pod) (lists [][]*Pod) {
+	type key struct{ namespace, group, queue string }
+	places := make(map[key]int)
+	for _, p := range pods {
+		k := key{p.Namespace, p.Group, p.Queue}
+		if _, known := places[k]; !known || p.Group == "" {
+			places[k], lists = len(lists), append(lists, nil)
+		}
+		lists[places[k]] = append(lists[places[k]], p)
+	}
+	return lists
+}
+
+// yield frees the quota of a nominee (+1), or gives it back (-1).
+func (t *tenancy) yield(nominee *Pod, sign int64) {
+	q, _ := t.plan.Tree().Find(nominee.Queue)
+	t.plan.Yield(q, t.cluster.quotaOf(nominee), sign)
 }
 
 // evictable returns what the preemptor may evict in its own queue, for rule 7. The pods of an elastic
@@ -81,22 +137,18 @@ func (t *tenancy) displaced(onNodes []*Pod, victims []*Victim) []*Pod {
 	defer t.plan.Reset(nil)
 
 	// A reprieve: the most important get their quota back first.
-	list, spared := onNodes, t.cluster.quotaOf()
+	list := onNodes
 	for _, p := range t.yielding {
 		if slices.Contains(onNodes, p) {
 			continue
 		}
-		amounts := t.cluster.quotaOf(p)
-		t.plan.Yield(amounts, -1)
+		t.yield(p, -1)
 		if t.plan.Unmet().Found() {
-			t.plan.Yield(amounts, +1)
+			t.yield(p, +1)
 			list = append(list, p)
-			continue
-		}
-		for r, amount := range amounts {
-			spared[r] += amount
+		} else {
+			defer t.yield(p, +1)
 		}
 	}
-	t.plan.Yield(spared, +1)
 	return list
 }

@@ -32,7 +32,7 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 	}
 	criteria := leadingCriteria(e.Orders)
 	begin := func() *tenancy {
-		t := e.newTenancy(ctx, c, preemptor.Priority, preemptor)
+		t := e.newTenancy(ctx, c, gangOfOne(preemptor))
 		t.byCost = t.costFirst || slices.Contains(criteria, best.Cost)
 		t.byPinned = slices.ContainsFunc(e.Orders, FewestPinned.same)
 		t.request(+1, preemptor)
@@ -51,7 +51,11 @@ func (e *Evaluator) newArbiter(ctx context.Context, c *Cluster, preemptor *Pod) 
 
 func (a *podArbiter) overLimit() Status { return a.limit }
 
-func (a *podArbiter) keeps(nominee *Pod) bool { return a.fixed.kept[nominee] }
+func (a *podArbiter) yields(nominee *Pod) bool {
+	return a.fixed.yields(nominee, a.fixed.preemptor, a.fixed.priority)
+}
+
+func (a *podArbiter) outranksNominees() bool { return len(a.fixed.yielding) > 0 }
 
 // selectOn searches a node. After a veto it searches again, asking Accept on the way. If that finds
 // nothing it returns the vetoed victims, for the caller to learn the reason.
@@ -199,7 +203,11 @@ func (a *podArbiter) complete(r *Result) {
 	switch r.Outcome {
 	case OutcomePreempt, OutcomeFits:
 		r.Borrowings = t.borrowings(r.Victims)
-		r.ClearNominations = t.displaced(slices.DeleteFunc(r.ClearNominations, a.keeps), r.Victims)
+		holding, yielding := splitNominees(t.cluster.nomineesBeside(r.Node, t.preemptor), a.yields)
+		if r.Outcome == OutcomeFits {
+			yielding = t.cluster.crowdedOut(r.Node, []*Pod{t.preemptor}, holding, yielding)
+		}
+		r.ClearNominations = t.displaced(yielding, r.Victims)
 	case OutcomeUnhelpful:
 		r.Reason = cmp.Or(r.Reason, a.whyUnhelpful())
 	}

@@ -34,11 +34,7 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 		k.nodes[i] = a.Node
 	}
 	k.cleared = r.ClearNominations
-	mayPreempt := r.Gang.Policy == preemption.GangPreempts || r.Gang.Policy == preemption.GangPolicyUnset &&
-		!slices.ContainsFunc(r.Gang.Members, func(p *preemption.Pod) bool {
-			return p.PreemptionPolicy == preemption.PreemptNever
-		})
-	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && mayPreempt, s.Most)
+	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && mayPreempt(r.Gang), s.Most)
 }
 
 // checkTenantResult checks a single pod as a gang of one. Hooks that have a say in the choice
@@ -117,7 +113,7 @@ func (k *planCheck) potential() (pods []*preemption.Pod) {
 func (k *planCheck) checkCleared(gone podSet, placed []*preemption.Pod) {
 	listed := func(p *preemption.Pod) bool {
 		same := func(o *preemption.Pod) bool { return o.Namespace == p.Namespace && o.Name == p.Name }
-		return p.Queue == k.home && slices.ContainsFunc(k.cleared, same)
+		return k.yields(p) && slices.ContainsFunc(k.cleared, same)
 	}
 	rule := k.broken(gone, placed, listed)
 	k.must(rule == "", "clearing only the nominations of %v breaks the rule: %s", k.cleared, rule)

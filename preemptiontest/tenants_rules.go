@@ -26,6 +26,7 @@ type tenants struct {
 	units     []unit
 	nominated []*preemption.Pod // but for the members
 	before    use               // by the running pods and all nominated ones
+	borrowing map[string]bool   // by name: the nominees of other queues that yield
 	groupRules
 	evictable podSet // the running pods of the gang's queue that rule 4 lets it evict
 }
@@ -71,6 +72,7 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 	}
 	t.before = t.useBy(t.left(nil), t.nominated)
 	t.nominated = slices.DeleteFunc(t.nominated, t.isMember)
+	t.borrowing = t.findBorrowing()
 	for _, u := range t.units {
 		for _, p := range running(u.Pods) {
 			t.evictable[p] = p.Queue == t.home && t.mayGo(u, p)
@@ -388,35 +390,6 @@ func (t *tenants) staying(members []*preemption.Pod) func(pods ...*preemption.Po
 	}
 }
 
-// yielding returns a test for the nominees of the own queue that give up their room and their quota.
-func (t *tenants) yielding() func(*preemption.Pod) bool {
-	stays := t.staying(t.gang.Members)
-	return func(p *preemption.Pod) bool { return p.Queue == t.home && t.holdsAt(p) < t.gang.Priority && !stays(p) }
-}
-
-// holding returns the nominated pods that keep their place against a member.
-func (t *tenants) holding(m *preemption.Pod, nominated []*preemption.Pod) (held []*preemption.Pod) {
-	if !t.apply {
-		return nominated
-	}
-	for _, p := range nominated {
-		alone, yields := []*preemption.Pod{p}, t.holdsAt(p) < t.gang.Priority
-		switch {
-		case p.Queue == t.home:
-			yields = t.yielding()(p)
-		case t.outside(p.Queue, t.holdsAt(p)) || t.gang.Priority >= systemCritical:
-		case !t.queues[t.home].ByPriority:
-			yields = false
-		case len(t.governed(alone)) > 0:
-			yields = yields && !t.guaranteed(alone, t.useBy(t.left(nil)), []*preemption.Pod{m})
-		}
-		if !yields {
-			held = append(held, raised(p, m.Priority))
-		}
-	}
-	return held
-}
-
 // mayGo is rule 4 for one pod of a unit.
 func (t *tenants) mayGo(u unit, p *preemption.Pod) bool {
 	if u.minimum > 0 {
@@ -483,7 +456,8 @@ func (t *tenants) broken(gone podSet, placed []*preemption.Pod, yields func(*pre
 	})
 	left := t.useBy(t.left(gone))
 	after := []use{left, t.useBy(placed, slices.DeleteFunc(slices.Clone(t.nominated), yields))}
-	unearned := []use{left, t.useBy(placed, t.nominated, own)}
+	yieldsAbroad := func(p *preemption.Pod) bool { return p.Queue != t.home && yields(p) }
+	unearned := []use{left, t.useBy(placed, slices.DeleteFunc(slices.Clone(t.nominated), yieldsAbroad), own)}
 	if t.overLimit(placed, after...) {
 		return "limit"
 	}

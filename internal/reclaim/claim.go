@@ -124,3 +124,28 @@ func (p *Plan) leastToEarn(lowest, top, r int, strict bool) int64 {
 	}
 	return least
 }
+
+// A Nominee is a nominated pod of another queue, or all the nominated pods of one group.
+type Nominee struct {
+	Queue   int
+	Amounts []int64
+}
+
+// Borrowers reports which nominees have to yield to the whole preemptor, because it could reclaim from
+// them as soon as they ran. That takes a claim without any victims, and a nominee that would borrow beside
+// the running pods and the nominees before it that stay. So the most important have to be listed first.
+func (p *Plan) Borrowers(nominees []Nominee) []bool {
+	p.Request(p.Wanted, +1)
+	defer p.Request(p.Wanted, -1)
+	running := lending{p.before, p.reserved.Clone(), p.Wanted, InQuota}
+	yields := make([]bool, len(nominees))
+	for i, n := range nominees {
+		const governed, lower = true, false // which asks for the strict claim
+		claims := p.needsClaim() && !p.claim(p.term(n.Queue, governed, lower)).Found()
+		yields[i] = claims && p.use.Governs(n.Amounts) && !running.protectsOn(p.leaf(n.Queue).side, n.Amounts).Found()
+		if !yields[i] {
+			running.nominated.Add(n.Queue, n.Amounts, -1) // from here on it counts as running
+		}
+	}
+	return yields
+}

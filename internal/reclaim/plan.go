@@ -86,6 +86,7 @@ type Plan struct {
 
 	lending               // with the placed members, and without the victims
 	before    quota.Usage // the cluster's; never modified
+	reserved  quota.Usage // the part of before that is nominated pods
 	path      []int       // the preemptor's queue and its ancestors; a place in it is a height
 	counted   [][]int     // by height: the resources by which the placed members count there
 	ownFreed  []int64     // by victims and nominees of the preemptor's queue
@@ -114,8 +115,9 @@ type unit struct {
 func NewPlan(use, nominated quota.Usage, preemptor Preemptor) *Plan {
 	resources := len(use.Resources())
 	p := &Plan{
-		Preemptor: preemptor, before: use, ownFreed: make([]int64, resources), held: make([]int64, resources),
-		lending: lending{use.Clone(), nominated, make([]int64, resources), preemptor.Standing},
+		Preemptor: preemptor, before: use, reserved: nominated,
+		ownFreed: make([]int64, resources), held: make([]int64, resources),
+		lending: lending{use.Clone(), nominated.Clone(), make([]int64, resources), preemptor.Standing},
 		leaves:  make([]leaf, use.Len()), units: make([][]unit, use.Len()),
 	}
 	for q := p.Queue; q != quota.None; q = use.Parent(q) {
@@ -152,11 +154,19 @@ func (p *Plan) Forget(queue int, amounts []int64) {
 	}
 }
 
-// Yield frees the quota of a nominee of the preemptor's queue (+1), or gives it back (-1).
-func (p *Plan) Yield(amounts []int64, sign int64) {
-	p.use.Add(p.Queue, amounts, -sign)
-	for r, amount := range amounts {
-		p.ownFreed[r] += sign * amount
+// Yield frees the quota of a nominee (+1), or gives it back (-1).
+func (p *Plan) Yield(queue int, amounts []int64, sign int64) {
+	p.free(queue, amounts, sign)
+	if queue != p.Queue {
+		p.nominated.Add(queue, amounts, -sign)
+	}
+}
+
+// free takes amounts out of a queue's use (+1), or puts them back (-1).
+func (p *Plan) free(queue int, amounts []int64, sign int64) {
+	p.use.Add(queue, amounts, -sign)
+	for r := 0; queue == p.Queue && r < len(amounts); r++ {
+		p.ownFreed[r] += sign * amounts[r]
 	}
 }
 
@@ -215,11 +225,7 @@ func (p *Plan) Clear() {
 }
 
 func (p *Plan) count(e *Eviction, sign int) {
-	if e.Queue == p.Queue {
-		p.Yield(e.Freed, int64(sign))
-	} else {
-		p.use.Add(e.Queue, e.Freed, int64(-sign))
-	}
+	p.free(e.Queue, e.Freed, int64(sign))
 	for _, pdb := range e.PDBs {
 		before := p.allowed[pdb]
 		p.allowed[pdb] -= int64(sign)

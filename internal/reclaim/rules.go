@@ -245,7 +245,7 @@ func (l *lending) Excess(q, r int) int64 { return l.use.OverWithout(l.nominated,
 func (l *lending) Asked(r int) bool { return l.requested[r] > 0 && l.use.Governed(r) }
 
 // WasOver reports whether the running pods of a queue were over its guarantee before the plan.
-func (p *Plan) WasOver(q, r int) bool { return p.before.OverWithout(p.nominated, q, r) > 0 }
+func (p *Plan) WasOver(q, r int) bool { return p.before.OverWithout(p.reserved, q, r) > 0 }
 
 // Stays is rule 7: members that would borrow even without every pod of their queue that they may
 // evict spare the units that it holds within its guarantee. Otherwise a small pod reclaims, a large
@@ -325,7 +325,7 @@ func (p *Plan) Borrowings(leaves []int) (list []Borrowing) {
 			seen = append(seen, q)
 			var counted, others []Borrowing
 			for r := range p.requested {
-				excess := p.before.OverWithout(p.nominated, q, r)
+				excess := p.before.OverWithout(p.reserved, q, r)
 				b := Borrowing{q, r, score.Saturated(p.use.Guarantee(q, r), excess)}
 				switch {
 				case !p.Asked(r) || excess <= 0:

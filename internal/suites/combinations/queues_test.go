@@ -212,7 +212,7 @@ func TestFittingPodClearsANomination(t *testing.T) {
 // A nominee that waits for room does not expose the guaranteed pods of its queue.
 func TestNomineeMakesNobodyAVictim(t *testing.T) {
 	c := cluster(t, state{
-		Nodes:  list(node("n1", gpus(4)), node("n2", gpus(4))),
+		Nodes:  list(node("n1", gpus(4)), node("n2", gpus(2))),
 		Queues: list(queue("vision", gpus(4)), queue("speech", gpus(4))),
 		Pods:   list(pod("guaranteed", "speech", "n1", 0, gpus(4)), nominee("waits", "speech", "n2", 0, gpus(4))),
 	})

@@ -130,9 +130,12 @@ func newWorld(t *rapid.T, nodes, pods int) *world {
 		}
 		w.state.Pods = append(w.state.Pods, p)
 	}
-	if w.oneIn(4) {
+	for range w.choose(7) - 3 {
 		p := w.pod(w.leaf())
-		p.NominatedNode = w.state.Nodes[0].Name
+		if list := w.state.PodGroups; len(list) > 0 && w.oneIn(3) {
+			p.Group, p.Queue = list[0].Name, groups[list[0].Name]
+		}
+		p.NominatedNode = w.state.Nodes[w.choose(len(w.state.Nodes))].Name
 		w.state.Pods = append(w.state.Pods, p)
 	}
 	for app := range w.choose(4) - 1 {

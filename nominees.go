@@ -1,0 +1,84 @@
+package preemption
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Displaces reports whether binding these pods to a node would take room that is reserved for a pod
+// nominated to it: resources, a pod slot or a host port. Terminating pods count as gone, since that is what
+// nominees wait for. A scheduler that scores the nodes of [Evaluator.Fitting] should avoid such a node,
+// because the evictions made for that nominee would be wasted.
+func (c *Cluster) Displaces(n *Node, pods ...*Pod) bool {
+	return len(c.crowdedOut(n, pods, nil, c.nomineesBeside(n, pods...))) > 0
+}
+
+// nomineesBeside returns the pods nominated to a node, other than these.
+func (c *Cluster) nomineesBeside(n *Node, pods ...*Pod) (others []*Pod) {
+	for _, nominee := range c.nominated[n.Name] {
+		if !slices.ContainsFunc(pods, func(p *Pod) bool { return samePod(p, nominee) }) {
+			others = append(others, nominee)
+		}
+	}
+	return others
+}
+
+// splitNominees divides nominees into those that hold their place and those that yield it.
+func splitNominees(nominees []*Pod, yields func(*Pod) bool) (holding, yielding []*Pod) {
+	for _, p := range nominees {
+		if yields(p) {
+			yielding = append(yielding, p)
+		} else {
+			holding = append(holding, p)
+		}
+	}
+	return holding, yielding
+}
+
+// sortNominees puts the most important first.
+func (c *Cluster) sortNominees(nominees []*Pod) {
+	slices.SortFunc(nominees, func(a, b *Pod) int {
+		return cmp.Or(cmp.Compare(c.nomineePriority(b), c.nomineePriority(a)), compareSeats(a, b))
+	})
+}
+
+// crowdedOut returns those of the yielding nominees for which a node has no room left once the newcomers
+// are bound to it. The most important keep their place first.
+func (c *Cluster) crowdedOut(n *Node, newcomers, holding, yielding []*Pod) (displaced []*Pod) {
+	if len(yielding) == 0 {
+		return nil
+	}
+	running := slices.DeleteFunc(slices.Clone(c.PodsOn(n)), func(p *Pod) bool { return p.Termination != NotTerminating })
+	staying := slices.Concat(running, newcomers, holding)
+	yielding = slices.Clone(yielding)
+	c.sortNominees(yielding)
+	for _, nominee := range yielding {
+		if competes(nominee, newcomers, staying, n) {
+			displaced = append(displaced, nominee)
+		} else {
+			staying = append(staying, nominee)
+		}
+	}
+	return displaced
+}
+
+// competes reports whether a nominee lacks something on a node, beside the pods that stay, that one of the
+// newcomers takes.
+func competes(nominee *Pod, newcomers, staying []*Pod, n *Node) bool {
+	lacks := func(resource string) bool {
+		taken := requestOfAll(staying, resource)
+		return requestOfAll(newcomers, resource) > 0 && quotaRequest(nominee, resource) > 0 &&
+			saturated(taken, quotaRequest(nominee, resource)) > n.Allocatable[resource]
+	}
+	takesPort := func(p *Pod) bool { return clashes(p.HostPorts, nominee.HostPorts) > 0 }
+	return slices.ContainsFunc(append(nominee.Requests.names(), PodCount), lacks) ||
+		slices.ContainsFunc(newcomers, takesPort)
+}
+
+// requestOfAll sums what pods request of a resource. Each of them is one of [PodCount].
+func requestOfAll(pods []*Pod, resource string) (sum int64) {
+	for _, p := range pods {
+		sum = saturated(sum, quotaRequest(p, resource))
+	}
+	return sum
+}

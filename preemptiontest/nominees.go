@@ -1,0 +1,81 @@
+package preemptiontest
+
+import (
+	"cmp"
+	"slices"
+
+	"example.com/preemption"
+)
+
+// yielding returns a test for the nominees that give up their room and their quota.
+func (t *tenants) yielding() func(*preemption.Pod) bool {
+	stays := t.staying(t.gang.Members)
+	return func(p *preemption.Pod) bool {
+		return p.Queue == t.home && t.holdsAt(p) < t.gang.Priority && !stays(p) || t.borrowing[p.String()]
+	}
+}
+
+// holding returns the nominated pods that keep their place against a member.
+func (t *tenants) holding(m *preemption.Pod, nominated []*preemption.Pod) (held []*preemption.Pod) {
+	if !t.apply {
+		return nominated
+	}
+	for _, p := range nominated {
+		alone, yields := []*preemption.Pod{p}, t.holdsAt(p) < t.gang.Priority
+		switch {
+		case p.Queue == t.home:
+			yields = t.yielding()(p)
+		case t.outside(p.Queue, t.holdsAt(p)) || t.gang.Priority >= systemCritical:
+		case !t.queues[t.home].ByPriority:
+			yields = t.borrowing[p.String()]
+		case len(t.governed(alone)) > 0:
+			yields = yields && !t.guaranteed(alone, t.useBy(t.left(nil)), []*preemption.Pod{m})
+		}
+		if !yields {
+			held = append(held, raised(p, m.Priority))
+		}
+	}
+	return held
+}
+
+// findBorrowing names the nominees of other queues that yield to the gang. The gang has a claim against
+// them without any victims, and they would borrow beside the running pods, their group's other nominees
+// and the more important nominees that stay.
+func (t *tenants) findBorrowing() map[string]bool {
+	borrowing, members := map[string]bool{}, t.gang.Members
+	if !t.needsClaim() || !mayPreempt(t.gang) {
+		return borrowing
+	}
+	rest := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool {
+		return p.Queue == t.home || t.outside(p.Queue, t.holdsAt(p))
+	})
+	slices.SortFunc(rest, func(a, b *preemption.Pod) int {
+		byName := cmp.Or(cmp.Compare(a.UID, b.UID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(t.holdsAt(b), t.holdsAt(a)), byName)
+	})
+	staying, everybody := t.left(nil), t.useBy(t.left(nil), t.nominated, members)
+	for len(rest) > 0 {
+		first := rest[0]
+		withFirst := func(p *preemption.Pod) bool {
+			return p == first ||
+				p.Group != "" && p.Group == first.Group && p.Namespace == first.Namespace && p.Queue == first.Queue
+		}
+		job := slices.DeleteFunc(slices.Clone(rest), func(p *preemption.Pod) bool { return !withFirst(p) })
+		rest = slices.DeleteFunc(rest, withFirst)
+		borrows := len(t.governed(job)) > 0 && !t.guaranteed(job, t.useBy(staying), members)
+		if !borrows || !t.claims(first.Queue, members, everybody) {
+			staying = append(staying, job...)
+			continue
+		}
+		for _, p := range job {
+			borrowing[p.String()] = true
+		}
+	}
+	return borrowing
+}
+
+func mayPreempt(g *preemption.Gang) bool {
+	never := func(p *preemption.Pod) bool { return p.PreemptionPolicy == preemption.PreemptNever }
+	return g.Policy == preemption.GangPreempts ||
+		g.Policy == preemption.GangPolicyUnset && !slices.ContainsFunc(g.Members, never)
+}
