@@ -204,7 +204,7 @@ func (f *fastSearch) exactly() bool {
 }
 
 // askStatuses asks the caller what it knows of each node, and takes note of the
-// first that takes the preemptor by that. It reports whether the caller knows all.
+// best that takes the preemptor by that. It reports whether the caller knows all.
 func (f *fastSearch) askStatuses() (all bool) {
 	if f.Statuses == nil {
 		return false
@@ -222,7 +222,7 @@ func (f *fastSearch) askStatuses() (all bool) {
 			continue
 		}
 		f.statuses = append(f.statuses, knownStatus(status.Code))
-		if status.Fits() && f.fitNode < 0 {
+		if status.Fits() && (f.fitNode < 0 || f.prefers(i, f.fitNode)) {
 			f.fitNode = i
 		}
 	}
@@ -251,10 +251,14 @@ func (f *fastSearch) status(i int) knownStatus {
 	return f.statuses[i]
 }
 
-// tryFit takes note of the first node that takes the preemptor as it is.
+// tryFit takes note of the best node that takes the preemptor as it is. It reports whether a later one
+// may be better.
 func (f *fastSearch) tryFit(i int) bool {
-	if f.stopped() || f.fitNode >= 0 && f.fitNode < i {
-		return false // the caller may know of an earlier node
+	if f.stopped() {
+		return false
+	}
+	if f.fitNode >= 0 && !f.prefers(i, f.fitNode) { // the caller may know of a better node
+		return i < f.fitNode || !f.unbeatable(f.fitNode)
 	}
 	if f.status(i) != unknownStatus {
 		return true
@@ -262,12 +266,12 @@ func (f *fastSearch) tryFit(i int) bool {
 	switch takes, err := f.takes(i); {
 	case err != nil:
 		f.fail(err)
+		return false
 	case takes:
 		f.fitNode = i
-	default:
-		return true
+		return !f.unbeatable(i)
 	}
-	return false
+	return true
 }
 
 // takes reports whether a node that has the room takes the preemptor as it is.

@@ -9,10 +9,12 @@ import (
 
 // Fitting yields the nodes that take the pod as it is, beside the pods nominated
 // to them: the one that it is nominated to first, if that is among them, then the
-// others in order. Preempt fits on the first. A scheduler can score them. It yields
-// none for a pod that would take a queue over its limit. A lower nominee of the pod's own queue
-// does not count there, unless the stay rule of docs/tenants.md protects it; Preempt lists the
-// nominations that this takes.
+// others in order. With [Evaluator.Pack], tenants or custom groups, the nodes on which the pod
+// displaces a nominee come last, and with Pack the fullest come first. Preempt fits on the first.
+// A scheduler can score them; see [Cluster.Displaces].
+//
+// It yields none for a pod that would take a queue over its limit. Nominees that yield to the pod
+// do not count there; Preempt lists the nominations that this takes.
 //
 // A node on which a filter fails comes with the error, unless the built-in filters
 // refuse it anyway. The last error may come with no node: the pod or the settings
@@ -74,14 +76,21 @@ type fitWalk struct {
 
 // walk tries the node that the pod is nominated to, then those that each comes up
 // with.
-func (w *fitWalk) walk(each func(try func(node int) bool)) {
+func (w *fitWalk) walk(each iter.Seq[int]) {
 	first := none
 	if s := w.query.nominatedTo(); s != nil && w.room(s.index) {
 		if first = s.index; !w.try(first) {
 			return
 		}
 	}
-	each(func(i int) bool { return i == first || w.try(i) })
+	next := func(i int) bool { return i == first || w.try(i) }
+	if !w.query.ranksFits(w.query.cluster) {
+		each(next)
+		return
+	}
+	nodes := slices.Collect(each)
+	w.query.byRank(nodes)
+	slices.Values(nodes)(next)
 }
 
 // try yields a node if it takes the pod, and reports whether to go on.

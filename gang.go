@@ -29,7 +29,8 @@ type Gang struct {
 	// launcher without which the workers are of no use.
 	Required int
 	// Within is the key of a node label. If it is set, all members go to nodes with one value of
-	// that label, such as a rack. Nodes without the label are out.
+	// that label, such as a rack. Nodes without the label are out. If pods of the members' groups
+	// are running, the members join them in their domain.
 	Within string
 }
 
@@ -209,6 +210,9 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	o := OutcomePreempt
 	if len(p.victims) == 0 {
 		o = OutcomeFits // those that are placed, though not all are
+		if p, err = q.preferredAsIs(p); err != nil {
+			return nil, err
+		}
 	}
 	r := result(o, "")
 	p.fill(q, r)
@@ -301,6 +305,8 @@ type gangQuery struct {
 	problems  map[bool]*gangProblem        // with evictions and without
 
 	domain *domain // that an attempt is asked about
+	// sparesNominees makes every nominee hold its place, except on the nodes that the gang has cleared.
+	sparesNominees bool
 
 	// reclaimable narrows the potential victims while a placer is asked in a cluster with tenants.
 	reclaimable func(*Victim) bool
@@ -318,7 +324,7 @@ func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gan
 	}
 	q := &gangQuery{
 		Evaluator: e, ctx: ctx, cluster: c, gang: g, ceiling: ceiling(g.Priority, e.AnyPriority),
-		sorted: sorted, domains: c.domainsOf(g.Within),
+		sorted: sorted, domains: c.domainsFor(g),
 	}
 	if c.hasTenants() && e.Trace != nil { // a reprieve is a means there, and may not be the plan
 		untraced := *e
@@ -503,8 +509,9 @@ func (q *gangQuery) holding(m *Pod, n *Node) (held []*Pod) {
 	if q.cluster.beyondUpstream() {
 		priority = q.gang.Priority
 	}
+	spared := q.sparesNominees && !q.nominatedTo(n)
 	for _, p := range q.cluster.nominated[n.Name] {
-		if q.holds(p, m, priority) && !q.gang.member(p) {
+		if (spared || q.holds(p, m, priority)) && !q.gang.member(p) {
 			held = append(held, p)
 		}
 	}

@@ -136,9 +136,12 @@ func (s *gangSearch) blocked(n *Node) bool {
 	return false
 }
 
-// waitingTop is the top of a resident whose pods are all terminating: below every priority, and above
-// math.MinInt64, which stands for no victim at all.
-const waitingTop = math.MinInt64 + 1
+// Two tops are below every priority. Up to belowAllTops no pod is a victim, and waitingTop is the top of a
+// resident whose pods are all terminating.
+const (
+	belowAllTops = math.MinInt64
+	waitingTop   = belowAllTops + 1
+)
 
 // partlyGone returns a resident as a victim if the table may overstate what it costs, and nil if not.
 func (s *gangSearch) partlyGone(n *gangNode, x *columnar.Resident) *Victim {
@@ -238,22 +241,6 @@ func (s *gangSearch) capacityUpTo(top int64) int {
 		}
 	}
 	return sum
-}
-
-// withoutEvictions places the members in node order with no pod evicted.
-func (s *gangSearch) withoutEvictions() *gangPlan {
-	p := s.newPlan()
-	next := 0
-	for i := range s.nodes {
-		n := &s.nodes[i]
-		for range min(s.capacity(n, math.MinInt64), len(s.members)-next) {
-			p.nodes[s.members[next]] = s.cluster.Nodes()[n.index]
-			next++
-		}
-	}
-	s.leaveOut(p, next)
-	p.exact = true
-	return p
 }
 
 // leaveOut says why the members from one on are not placed.

@@ -58,7 +58,7 @@ func (c *gangChain) asUpstream() (finding, error) {
 func (q *gangQuery) atPlacement(placer Placer, evict bool) (*gangPlan, error) {
 	// The placer sees the cluster that the members would find.
 	var view View = q.cluster
-	if evict || q.gang.Within != "" || q.cluster.beyondUpstream() && len(q.cluster.nominations) > 0 {
+	if evict || q.gang.Within != "" || q.ranksFits(q.cluster) {
 		view = &gangView{q.cluster, q, q.domain.nodes, evict}
 	}
 	nodes, err := q.place(placer, view)

@@ -285,12 +285,7 @@ func (q *gangQuery) consequences(p *gangPlan) (cleared []*Pod, borrowings []Borr
 // clearedOn returns the nominees that lose their nomination to a node. They are those that give way, at the
 // gang's priority, to all members there. If the plan evicts nobody, they are only those whose room it takes.
 func (q *gangQuery) clearedOn(n *Node, p *gangPlan) []*Pod {
-	var there []*Pod
-	for i, m := range q.gang.Members {
-		if p.nodes[i] == n {
-			there = append(there, m)
-		}
-	}
+	there := p.membersOn(n)
 	holding, yielding := splitNominees(q.cluster.nomineesBeside(n, q.gang.Members...), func(nominee *Pod) bool {
 		return !slices.ContainsFunc(there, func(m *Pod) bool { return q.holds(nominee, m, q.gang.Priority) })
 	})
@@ -308,6 +303,16 @@ func (p *gangPlan) members() (placed []*Pod) {
 		}
 	}
 	return placed
+}
+
+// membersOn returns those that are placed on a node.
+func (p *gangPlan) membersOn(n *Node) (there []*Pod) {
+	for i, on := range p.nodes {
+		if on == n {
+			there = append(there, p.gang.Members[i])
+		}
+	}
+	return there
 }
 
 // costOf returns what a plan's victims cost.

@@ -8,7 +8,7 @@ import (
 // node is an error.
 //
 //   - If a node takes it as it is, it fits: on the node that it is nominated to, or
-//     else on the first.
+//     else on the first of [Evaluator.Fitting].
 //   - If its preemption policy is Never, it is ineligible.
 //   - It waits while a pod on its nominated node is terminating from an earlier
 //     preemption, unless the node has become hopeless.

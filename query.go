@@ -227,7 +227,16 @@ func (q *query) firstFit() *Node {
 	if s := q.nominatedTo(); s != nil && slices.Contains(x.FitNodes, s.node) {
 		return s.node
 	}
-	return x.FitNodes[0]
+	best := q.cluster.indexOf(x.FitNodes[0])
+	for _, n := range x.FitNodes[1:] {
+		if q.unbeatable(best) {
+			break
+		}
+		if i := q.cluster.indexOf(n); q.prefers(i, best) {
+			best = i
+		}
+	}
+	return q.cluster.nodes[best]
 }
 
 // nominatedTo returns the node that the preemptor is nominated to, nil for none

@@ -18,7 +18,7 @@ type Result struct {
 	Reason string
 	// Node is the node to clear (preempt), the one that is being cleared (waiting),
 	// or one that takes the preemptor as it is (fits): the one that it is nominated
-	// to, or else the first.
+	// to, or else the first of [Evaluator.Fitting].
 	Node *Node
 	// Victims have to go from the node and, with atomic groups or quotas, from others, most
 	// important first.

@@ -173,7 +173,7 @@ func (k *planCheck) fits(gone podSet, nodes []*preemption.Node) bool {
 	m, node := k.gang.Members[last], nodes[last]
 	if key := k.gang.Within; key != "" {
 		value, labelled := node.Labels[key]
-		if !labelled ||
+		if !labelled || !k.joinsItsGroup(value) ||
 			slices.ContainsFunc(nodes, func(n *preemption.Node) bool { return n != nil && n.Labels[key] != value }) {
 			return false
 		}
@@ -206,6 +206,22 @@ func (k *planCheck) fits(gone podSet, nodes []*preemption.Node) bool {
 	}
 	k.must(err == nil, "node %s: %v", node.Name, err)
 	return err == nil && status.Fits()
+}
+
+// joinsItsGroup reports whether the members' groups run in a domain, or in none at all.
+func (k *planCheck) joinsItsGroup(domain string) bool {
+	elsewhere := false
+	for _, p := range k.left(nil) {
+		value, labelled := k.cluster.Node(p.NodeName).Labels[k.gang.Within]
+		ours := slices.ContainsFunc(k.gang.Members, func(m *preemption.Pod) bool {
+			return p.Group != "" && p.Group == m.Group && p.Namespace == m.Namespace
+		})
+		if ours && labelled && value == domain {
+			return true
+		}
+		elsewhere = elsewhere || ours && labelled
+	}
+	return !elsewhere
 }
 
 // checkSpared puts back each pod, each victim, and the minimum of each group that ends.

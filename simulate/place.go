@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"fmt"
+	"slices"
 
 	"example.com/preemption"
 )
@@ -17,8 +18,31 @@ func (s *Simulation) choose(e *preemption.Evaluator, l *life, p *preemption.Pod,
 		return s.world.Hooks.Choose(s.cluster, p, e.Fitting(s.ctx, s.cluster, p))
 	case s.world.Placer != nil:
 		return s.ask(p)
+	case e.Pack != "":
+		return first, nil
 	}
 	return s.leastAllocated(e, p)
+}
+
+// hasOwnRules reports whether a cluster follows the library's rules for nominees, not kube-scheduler's.
+func hasOwnRules(state preemption.ClusterState) bool {
+	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
+	return state.CustomGroups || len(state.Queues) > 0 || slices.ContainsFunc(state.PodGroups, elastic)
+}
+
+// clearedBy returns the nominations that a pod clears on the node chosen for it. The decision lists those of
+// its own node, so another node needs another question if nominees are concerned.
+func (s *Simulation) clearedBy(e preemption.Evaluator, r *preemption.Result, n *preemption.Node) ([]*preemption.Pod, error) {
+	concerned := len(r.ClearNominations) > 0 || s.sparesNominees && s.cluster.Displaces(n, r.Preemptor)
+	if n == r.Node || !concerned {
+		return r.ClearNominations, nil
+	}
+	confine(&e, n.Name)
+	there, err := e.Preempt(s.ctx, s.cluster, r.Preemptor)
+	if err != nil {
+		return nil, err
+	}
+	return there.ClearNominations, nil
 }
 
 // ask has the world's placer place one pod.
@@ -43,6 +67,9 @@ func (s *Simulation) leastAllocated(e *preemption.Evaluator, p *preemption.Pod) 
 	for n, err := range e.Fitting(s.ctx, s.cluster, p) {
 		if err != nil {
 			return nil, err
+		}
+		if best != nil && s.sparesNominees && s.cluster.Displaces(n, p) && !s.cluster.Displaces(best, p) {
+			break // such nodes come last
 		}
 		if left := s.room[n].left(cpu, memory); left > most {
 			best, most = n, left

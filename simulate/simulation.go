@@ -66,6 +66,8 @@ type Simulation struct {
 	serial     int
 	stage      int
 
+	sparesNominees bool // pods avoid the nodes on which they would displace one
+
 	events      []Event
 	preemptions []Preemption
 	violations  []Violation
@@ -111,6 +113,7 @@ func New(w World) (*Simulation, error) {
 // populate enters what is there at the start and schedules what comes later.
 func (s *Simulation) populate() error {
 	state := s.cluster.State()
+	s.sparesNominees = hasOwnRules(state)
 	if s.world.Now.IsZero() {
 		for _, p := range state.Pods {
 			if p.Start.After(s.world.Now) {

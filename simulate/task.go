@@ -180,7 +180,11 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 		if err != nil {
 			return err
 		}
-		if err := s.disclaimAll(r.ClearNominations); err != nil {
+		cleared, err := s.clearedBy(evaluator, r, node)
+		if err != nil {
+			return err
+		}
+		if err := s.disclaimAll(cleared); err != nil {
 			return err
 		}
 		return s.bind(l, node.Name)
@@ -211,12 +215,17 @@ func (s *Simulation) tryPod(t *task, l *life) error {
 // take the others are hopeless.
 func (s *Simulation) evaluatorFor(l *life) preemption.Evaluator {
 	e := s.configured(l.pod)
-	if l.onlyOn == "" {
-		return e
+	if l.onlyOn != "" {
+		confine(&e, l.onlyOn)
 	}
+	return e
+}
+
+// confine makes all nodes but one hopeless.
+func confine(e *preemption.Evaluator, node string) {
 	known := e.Statuses
 	e.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
-		if n.Name != l.onlyOn {
+		if n.Name != node {
 			return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were not the pod's target node"}}, true
 		}
 		if known == nil {
@@ -224,7 +233,6 @@ func (s *Simulation) evaluatorFor(l *life) preemption.Evaluator {
 		}
 		return known(n)
 	}
-	return e
 }
 
 // waits notes why a task waits, and for which pods, unless that was said before.

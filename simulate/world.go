@@ -35,7 +35,7 @@ type World struct {
 	// periods are compared with. Zero is the latest start of a pod of the cluster.
 	Now time.Time
 	// Placer chooses between the nodes that take a pod, which it is given as a gang
-	// of one. Nil is the library's LeastAllocated.
+	// of one. Nil is the library's LeastAllocated, or packing if the evaluator has Pack.
 	Placer preemption.Placer
 	// Planner places gangs. Nil is [preemption.GivenPlacement].
 	Planner preemption.Planner

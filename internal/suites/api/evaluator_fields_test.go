@@ -109,6 +109,8 @@ func hasEffect(t *testing.T, entry entryPoint, field string, ignored bool) bool 
 	switch field {
 	case "Contrast":
 		settings = append(settings, preemption.Evaluator{Contrast: true})
+	case "Pack":
+		settings = append(settings, preemption.Evaluator{Pack: preemption.CPU})
 	case "Trace":
 		removed := func(*preemption.Node, []*preemption.Victim, preemption.Status, []preemption.Shortfall) {
 			seen.Store(true)

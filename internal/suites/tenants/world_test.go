@@ -244,6 +244,9 @@ func (w *world) evaluator() preemption.Evaluator {
 	if w.costs && w.oneIn(2) {
 		e.Orders = slices.Insert(preemption.DefaultOrders(), w.choose(6), preemption.LowestCost)
 	}
+	if w.oneIn(3) {
+		e.Pack = "gpu"
+	}
 	if monotone := w.oneIn(2); w.oneIn(5) {
 		e.Filters = append(preemption.DefaultFilters(), preemption.PodsFilter("one app 1", monotone, atMostOneOfApp1))
 	}

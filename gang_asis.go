@@ -1,0 +1,241 @@
+package preemption
+
+import (
+	"cmp"
+	"context"
+	"slices"
+)
+
+// Placing a gang without evictions. As for a single pod, its own nominated nodes come first, then the nodes
+// on which it displaces no nominee, and among those, with [Evaluator.Pack], the fullest.
+
+// placeAsIs is the attempt to place members without evictions.
+func (c *gangChain) placeAsIs() (finding, error) {
+	p, err := c.inFirstDomainThatFits()
+	if err != nil || c.custom != nil || !c.ranksFits(c.cluster) || !c.displaces(p) {
+		return found(p, err)
+	}
+
+	// The plan wastes the evictions made for somebody else, so it is tried again with every nominee holding.
+	c.sparesNominees = true
+	sparing, err := c.inFirstDomainThatFits()
+	c.sparesNominees = false
+	if err == nil && sparing.starts() && sparing.placed() >= p.placed() {
+		sparing.exact = p.exact
+		return found(sparing, nil)
+	}
+	return found(p, err)
+}
+
+// preferredAsIs replaces a plan without victims by that of placeAsIs, if that places as many members. The
+// searches for victims do not rank the nodes that need none.
+func (q *gangQuery) preferredAsIs(p *gangPlan) (*gangPlan, error) {
+	if !q.ranksFits(q.cluster) || q.ctx.Err() != nil {
+		return p, nil
+	}
+	preferred, err := q.asIs()
+	if err != nil || !preferred.starts() || preferred.placed() < p.placed() {
+		return p, err
+	}
+	preferred.exact = p.exact
+	return preferred, nil
+}
+
+// displaces reports whether a plan takes the room of a nominee, on a node that the gang has not cleared itself.
+func (q *gangQuery) displaces(p *gangPlan) bool {
+	c := q.cluster
+	return slices.ContainsFunc(p.nodes, func(n *Node) bool {
+		if n == nil || len(c.nominated[n.Name]) == 0 || q.nominatedTo(n) {
+			return false
+		}
+		return c.Displaces(n, p.membersOn(n)...)
+	})
+}
+
+// nominatedTo reports whether a member is nominated to a node.
+func (q *gangQuery) nominatedTo(n *Node) bool {
+	return slices.ContainsFunc(q.cluster.nominated[n.Name], q.gang.member)
+}
+
+// inFirstDomainThatFits returns the plan of the first domain that takes all members, or else the best one.
+func (c *gangChain) inFirstDomainThatFits() (*gangPlan, error) {
+	domains := c.domains
+	if len(domains) > 1 && c.custom == nil {
+		tooSmall := func(d domain) bool { return c.mostAsIs(d) < c.gang.minCount() }
+		domains = c.fullestFirst(slices.DeleteFunc(slices.Clone(domains), tooSmall))
+	}
+	return c.inBestDomain(domains, func(*gangPlan) (*gangPlan, error) {
+		p, err := c.placeInDomain()
+		if err != nil {
+			return nil, err
+		}
+		return c.withinLimits(p)
+	})
+}
+
+// fullestFirst sorts domains by what they have left of the resource to pack. The gang's own stay in front.
+func (q *gangQuery) fullestFirst(domains []domain) []domain {
+	if q.Pack == "" {
+		return domains
+	}
+	left := make(map[int]int64, len(domains)) // by the first node
+	for _, d := range domains {
+		for _, node := range d.indices {
+			left[d.indices[0]] = saturated(left[d.indices[0]], q.leftOn(node))
+		}
+		if slices.ContainsFunc(d.nodes, q.nominatedTo) {
+			left[d.indices[0]] = -1
+		}
+	}
+	slices.SortStableFunc(domains, func(a, b domain) int { return cmp.Compare(left[a.indices[0]], left[b.indices[0]]) })
+	return domains
+}
+
+// leftOn returns how much a node has left of the resource to pack, before any member is placed.
+func (q *gangQuery) leftOn(node int) int64 { return q.cluster.leftOn(node, q.Pack, q.gang.Members...) }
+
+// placeInDomain returns the first plan that places all members in the current domain, or else the best one.
+// Packing comes first. It may leave no room for a later member, so the planner's usual ways follow.
+func (c *gangChain) placeInDomain() (best *gangPlan, err error) {
+	alike := len(c.sorted.byKind()) == 1
+	if c.best && alike {
+		if s := newGangSearch(c.gangQuery, c.sorted.commonest()); s != nil {
+			return s.withoutEvictions(), nil
+		}
+	}
+	placers := []Placer{c.custom}
+	if c.Pack != "" && c.custom == nil {
+		placers = []Placer{c.pack, nil}
+	}
+	for _, placer := range placers {
+		p, err := c.atPlacement(placer, false)
+		if err != nil || p.free() {
+			return p, err
+		}
+		best = c.betterOf(best, p)
+	}
+	if !c.best || alike {
+		return best, nil
+	}
+	nodes, err := c.firstFit(c.cluster, make([]*Node, len(c.gang.Members)))
+	if err != nil {
+		return nil, err
+	}
+	fitted, err := c.evictFor(nodes, false)
+	if err != nil {
+		return nil, err
+	}
+	return c.betterOf(best, fitted), nil
+}
+
+// pack is the placer that puts each member on the feasible node with the least left of the resource to pack.
+func (q *gangQuery) pack(ctx context.Context, view View, g *Gang) ([]*Node, error) {
+	fullness := func(p *placing, node int, _ *Pod) float64 {
+		left := q.leftOn(q.domain.indices[node])
+		for _, i := range p.order {
+			if p.placed[i] == p.nodes[node] {
+				left = max(left-quotaRequest(g.Members[i], q.Pack), 0)
+			}
+		}
+		return 1 / (1 + float64(left))
+	}
+	return newPlacing(q.sorted, view, fullness).placeAll(ctx, upTo(len(g.Members)))
+}
+
+// withoutEvictions places as many members as there is room for, which is exact because they are alike. Each
+// goes to its nominated node if it can. The others fill the nodes in order, or with Pack the fullest first.
+func (s *gangSearch) withoutEvictions() *gangPlan {
+	p, c := s.newPlan(), s.cluster
+	placed := s.members[:s.capacityUpTo(belowAllTops)]
+	taken := make(map[*gangNode]int)
+	place := func(member int, n *gangNode) {
+		if taken[n] < s.capacity(n, belowAllTops) {
+			p.nodes[member] = c.nodes[n.index]
+			taken[n]++
+		}
+	}
+	for _, i := range placed {
+		if n := s.nodeNamed(c.nominationOf(s.gang.Members[i])); n != nil {
+			place(i, n)
+		}
+	}
+	order := upTo(len(s.nodes))
+	if s.Pack != "" {
+		left := make([]int64, len(s.nodes))
+		for j, n := range s.nodes {
+			left[j] = s.leftOn(n.index)
+		}
+		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(left[a], left[b]) })
+	}
+	for _, i := range placed {
+		for p.nodes[i] == nil {
+			place(i, &s.nodes[order[0]])
+			if p.nodes[i] == nil {
+				order = order[1:]
+			}
+		}
+	}
+	s.leaveOut(p, len(placed))
+	p.exact = true
+	return p
+}
+
+// nodeNamed returns the search's node of that name, nil if it has none.
+func (s *gangSearch) nodeNamed(name string) *gangNode {
+	slot := s.cluster.byName[name]
+	if slot == nil {
+		return nil
+	}
+	j, found := slices.BinarySearchFunc(s.nodes, slot.index, func(n gangNode, index int) int { return n.index - index })
+	if !found {
+		return nil
+	}
+	return &s.nodes[j]
+}
+
+// firstFit puts the members that have no node yet, the largest first, each on the first feasible
+// node of the current domain.
+func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
+	p := newPlacing(q.sorted, view, nil)
+	p.nodes, p.holding = q.domain.nodes, q.holding
+	for i, n := range placed {
+		if n != nil {
+			p.settle(i, n)
+		}
+	}
+	rest := slices.DeleteFunc(q.largestFirst(q.gang.Required), func(i int) bool { return placed[i] != nil })
+	return p.placeAll(q.ctx, rest)
+}
+
+// mostAsIs bounds how many members a domain takes without evictions, by free resources.
+func (q *gangQuery) mostAsIs(d domain) int {
+	if !q.sorted.builtin || !q.sorted.resources {
+		return len(q.gang.Members)
+	}
+	e, most := q.cluster.compiled(), 0
+	for _, members := range listByFirst(q.sorted.alike) {
+		demands, _, _ := e.demandsOf(q.gang.Members[members[0]], nil, nil)
+		left := int64(len(members))
+		for _, i := range d.indices {
+			fit := left
+			for _, d := range demands {
+				if free := e.table.Free(i, d.Dim); free < d.Amount {
+					fit = 0
+					break
+				} else {
+					fit = min(fit, free/d.Amount)
+				}
+			}
+			if left -= fit; left == 0 {
+				break
+			}
+		}
+		most += len(members) - int(left)
+	}
+	return most
+}
+
+// mayFitAsIs reports false if free resources show that no domain takes all members.
+func (q *gangQuery) mayFitAsIs() bool {
+	return slices.ContainsFunc(q.domains, func(d domain) bool { return q.mostAsIs(d) == len(q.gang.Members) })
+}

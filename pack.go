@@ -1,0 +1,66 @@
+package preemption
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Where a pod goes if it needs no eviction. Its own nominated node comes first. Then come the nodes on which
+// it displaces no nominee, and among those, with [Evaluator.Pack], the fullest. Node order breaks ties.
+
+// A fitRank orders the nodes that are feasible as they are. Less is better.
+type fitRank struct {
+	displaces bool  // a nominee would lose its room
+	left      int64 // of the resource to pack
+}
+
+func (r fitRank) compare(o fitRank) int {
+	return cmp.Or(compareBools(r.displaces, o.displaces), cmp.Compare(r.left, o.left))
+}
+
+// ranksFits reports whether feasible nodes may differ in rank. Under kube-scheduler's rules they do not,
+// because it does not look at the nominees that a pod outranks.
+func (e *Evaluator) ranksFits(c *Cluster) bool {
+	return e.Pack != "" || len(c.nominations) > 0 && c.beyondUpstream()
+}
+
+func (q *query) rankOf(node int) fitRank {
+	c := q.cluster
+	if !q.ranksFits(c) {
+		return fitRank{}
+	}
+	return fitRank{c.Displaces(c.nodes[node], q.preemptor), c.leftOn(node, q.Pack, q.preemptor)}
+}
+
+// prefers reports whether the preemptor would rather go to one feasible node than to another.
+func (q *query) prefers(node, other int) bool {
+	return cmp.Or(q.rankOf(node).compare(q.rankOf(other)), cmp.Compare(node, other)) < 0
+}
+
+// unbeatable reports whether no later node is preferred to this one.
+func (q *query) unbeatable(node int) bool { return q.rankOf(node) == fitRank{} }
+
+// byRank sorts nodes that are in the cluster's order, the preferred ones first.
+func (q *query) byRank(nodes []int) {
+	ranks := make(map[int]fitRank, len(nodes))
+	for _, node := range nodes {
+		ranks[node] = q.rankOf(node)
+	}
+	slices.SortStableFunc(nodes, func(a, b int) int { return ranks[a].compare(ranks[b]) })
+}
+
+// leftOn returns how much of a resource is free on a node, and not reserved for other nominees than the
+// pods that are being placed. It is zero for no resource.
+func (c *Cluster) leftOn(node int, resource string, placing ...*Pod) int64 {
+	if resource == "" {
+		return 0
+	}
+	s := c.slots[node]
+	var free int64
+	if dim := c.engine.dimension(resource); dim > 0 {
+		free = c.engine.table.Free(node, dim)
+	} else {
+		free = s.node.Allocatable[resource] - requestOfAll(s.pods, resource)
+	}
+	return max(max(free, 0)-requestOfAll(c.nomineesBeside(s.node, placing...), resource), 0)
+}
