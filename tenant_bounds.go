@@ -128,13 +128,16 @@ func (t *tenancy) costToFix(b reclaim.Breach, most reclaim.Access) score.Plan {
 	if !b.Found() {
 		return score.Free
 	}
+	if b.Owed == 0 {
+		return score.Unreachable
+	}
 	var list reclaim.Offers
 	for _, e := range t.Pool(b.Queue) {
 		if amount := t.plan.Fixes(e, b); amount > 0 && !e.Taken() && t.plan.AccessTo(e) <= most {
 			list = append(list, reclaim.Offer{Cost: e.Cost, Amount: amount})
 		}
 	}
-	if cost, possible := list.Least(max(b.Owed, 1)); possible {
+	if cost, possible := list.Least(b.Owed); possible {
 		return cost
 	}
 	return score.Unreachable

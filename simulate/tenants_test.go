@@ -9,9 +9,8 @@ import (
 	"example.com/preemption"
 )
 
-// No victim evicts its preemptor at once. Here a small pod of b reclaims from a large one of a, and is
-// displaced by a borrower of b. Small pods of a reclaim from that, and yield to the large one again.
-func TestLongerCyclesBetweenQueuesAreReported(t *testing.T) {
+// Under the rules these pods come to rest. With AnyClaim nothing prevents a cycle, and the report names it.
+func TestCyclesBetweenQueuesAreReported(t *testing.T) {
 	gpus := func(n int64) preemption.Resources { return preemption.Resources{"gpu": n} }
 	node := func(name string, n int64) *preemption.Node {
 		return &preemption.Node{Name: name, Allocatable: preemption.Resources{"gpu": n, preemption.PodCount: 9}}
@@ -40,8 +39,11 @@ func TestLongerCyclesBetweenQueuesAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := World{Cluster: c}
-	r, err := Run(t.Context(), w)
+	if r, err := Run(t.Context(), World{Cluster: c}); err != nil || r.End != Settled {
+		t.Errorf("%v, %v; want it to settle", r, err)
+	}
+	anyClaim := preemption.Evaluator{AnyClaim: true, Eligible: preemption.EligibleIfAll()}
+	r, err := Run(t.Context(), World{Cluster: c, Policy: Policy{Evaluator: anyClaim}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,7 @@
 package reclaim
 
+import "slices"
+
 // An Access says whether pods may be evicted, as far as their queue tells. The lower ones are tried
 // first.
 type Access uint8
@@ -19,12 +21,19 @@ const mostToEarn = 32
 // evictions that it takes and releases do not change whose pods are in question. Pods has the
 // number of pods of each leaf.
 func (p *Plan) Survey(pods []int) {
+	p.SurveyIf(pods, func(b Breach) bool {
+		return b.Owed/2 <= p.requested[b.Resource] || p.victimsToFix(b, pods) <= mostToEarn
+	})
+}
+
+// SurveyIf is Survey with the caller's judgement of which claims are worth earning.
+func (p *Plan) SurveyIf(pods []int, worthEarning func(Breach) bool) {
 	byTerm, used := make([]Access, len(p.claims)), make([]bool, len(p.claims))
 	for term := range byTerm {
-		switch b := p.claim(term); {
-		case !b.Found():
+		switch {
+		case !p.claim(term).Found():
 			byTerm[term] = Reclaimable
-		case b.Owed > 0 && (b.Owed/2 <= p.requested[b.Resource] || p.victimsToFix(b, pods) <= mostToEarn):
+		case slices.ContainsFunc(p.waysToEarn(term), worthEarning):
 			byTerm[term] = IfClaimed
 		default:
 			byTerm[term] = Barred
@@ -49,14 +58,30 @@ func (p *Plan) Survey(pods []int) {
 	}
 	p.earnable, p.forgone = nil, nil
 	for term, access := range byTerm {
-		switch b := p.claim(term); {
-		case !used[term] || b.Owed == 0:
+		switch {
+		case !used[term] || access == Reclaimable:
 		case access == IfClaimed:
-			p.earnable = append(p.earnable, b)
+			p.earnable = append(p.earnable, p.waysToEarn(term)...)
 		default:
-			p.forgone = append(p.forgone, b)
+			p.forgone = append(p.forgone, p.waysToEarn(term)...)
 		}
 	}
+}
+
+// Widen is Survey, but it takes no access away that the last survey gave. It serves a search that tries
+// several numbers of members: few of them may have a claim that all together lack.
+func (p *Plan) Widen(pods []int) {
+	before, earnable, forgone := slices.Clone(p.leaves), p.earnable, p.forgone
+	p.Survey(pods)
+	for q := range p.leaves {
+		for governed, byPriority := range before[q].access {
+			for lower, was := range byPriority {
+				access := &p.leaves[q].access[governed][lower]
+				*access = min(*access, was)
+			}
+		}
+	}
+	p.earnable, p.forgone = append(p.earnable, earnable...), append(p.forgone, forgone...)
 }
 
 // victimsToFix estimates how many pods of average size fix a breach.

@@ -71,6 +71,19 @@ func (p *Plan) claim(term int) Breach {
 	return breach
 }
 
+// waysToEarn returns a breach for each queue at which victims could earn the claim of a term that is not met.
+func (p *Plan) waysToEarn(term int) (ways []Breach) {
+	top, strict := term/2, term%2 == 1
+	for height := p.lowestClaim(top); height <= top; height++ {
+		if p.mayEarn(height, strict) {
+			b := p.claimAt(height, strict)
+			b.Owed = b.Excess
+			ways = append(ways, b)
+		}
+	}
+	return ways
+}
+
 // lowestClaim returns the lowest height whose claim serves up to the top of the members' side.
 func (p *Plan) lowestClaim(top int) int {
 	height := top

@@ -143,9 +143,15 @@ func (p *Plan) forbids(e *Eviction) Breach {
 func (p *Plan) OverLimit() Breach {
 	for _, q := range p.path {
 		for r, amount := range p.requested {
-			if owed := p.owedToLimit(q, r); amount > 0 && owed > 0 {
-				return Breach{Rule: Limit, Queue: q, Resource: r, Excess: p.use.OverLimit(q, r), Owed: owed}
+			owed := p.owedToLimit(q, r)
+			if amount == 0 || owed == 0 {
+				continue
 			}
+			b := Breach{Rule: Limit, Queue: q, Resource: r, Excess: p.use.OverLimit(q, r)}
+			if !p.use.AboveLimit(q, r, amount) {
+				b.Owed = owed
+			}
+			return b
 		}
 	}
 	return Breach{}

@@ -44,8 +44,9 @@ func TestGuaranteedBorrowerAndByPrioritySettle(t *testing.T) {
 		owned(tenantPod("borrower", "borrower", "", 100, 1)),
 		owned(tenantPod("old", "old", "", 50, 1)),
 	}
-	// A ByPriority pod yields to a higher priority alone, so the guaranteed pod's turn comes last.
-	for first, want := range [][]string{nil, {"borrower"}, {"old", "borrower"}} {
+	// A ByPriority pod yields to a higher priority alone. The borrower evicts it, and then has to give its
+	// nomination up to the guaranteed pod.
+	for first, want := range [][]string{nil, {"borrower"}, {"old"}} {
 		t.Run(trio[first].Name+" runs first", func(t *testing.T) {
 			running := trio[first].Clone()
 			running.NodeName = "n"
