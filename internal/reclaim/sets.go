@@ -84,6 +84,27 @@ func (q Quota) inSlots(r int, amount int64) int64 {
 	return min(amount/perSlot, most)*victimset.Slot + score.Share(victimset.Slot, amount%perSlot, perSlot)
 }
 
+// Loans returns what a unit takes back from each queue on its side. Victims that free no more than a queue
+// is over its guarantee keep the borrowed rule there. Of several asked resources the first that is over counts.
+func (q Quota) Loans(unit int32) (loans []victimset.Loan) {
+	p, e := q.Plan, q.Eviction(unit)
+	if e == nil || !p.foreign(e) || p.Standing == Critical {
+		return nil
+	}
+	for _, queue := range p.leaf(e.Queue).side {
+		for r, amount := range e.Freed {
+			if amount > 0 && p.Asked(r) && p.use.Counted(queue, e.Unit, r) && p.Excess(queue, r) > 0 {
+				loans = append(loans, victimset.Loan{
+					Account: queue*len(e.Freed) + r, Amount: amount,
+					Lent: p.Excess(queue, r), Worker: cmp.Or(q.Worker[r], p.requested[r]),
+				})
+				break
+			}
+		}
+	}
+	return loans
+}
+
 // Term returns the bit of the claim that a running victim inside the quotas needs, zero for none.
 func (p *Plan) Term(queue int, governed, lower bool) uint64 {
 	if queue == p.Queue || !p.needsClaim() {

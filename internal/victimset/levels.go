@@ -32,8 +32,12 @@ func (s *Search) Solve(r Request) (Plan, bool) {
 	s.request, s.random = r, rand.New(rand.NewPCG(1, 1))
 	s.others, s.zoneSlots = slices.Repeat([]int32{nowhere}, len(r.Others)), make([]int, len(r.Zones))
 	best := s.bestLevel()
+	sumsAllow := best.deficit < failed.deficit
+	if best.deficit > 0 && sumsAllow && r.Quota != nil {
+		best = s.balance(best.domain)
+	}
 	if best.deficit > 0 {
-		s.gaveUp = s.gaveUp || best.deficit < failed.deficit
+		s.gaveUp = s.gaveUp || sumsAllow
 		return Plan{}, false
 	}
 	return s.plan(best), true
@@ -52,13 +56,19 @@ func better(a, b attempt) attempt {
 	return a
 }
 
+// widest returns the level that admits all that a plan may evict.
+func (s *Search) widest() level {
+	l := level{violations: math.MaxInt32, own: 1, top: math.MaxInt64}
+	if s.problem.Respect || len(s.problem.PDBs) == 0 {
+		l.violations = 0
+	}
+	return l
+}
+
 // bestLevel looks for a plan without violations. If there is none, the widest level tells how many
 // it takes, and the narrower ones are tried again with that many.
 func (s *Search) bestLevel() attempt {
-	widest := level{violations: math.MaxInt32, own: 1, top: math.MaxInt64}
-	if s.problem.Respect || len(s.problem.PDBs) == 0 {
-		widest.violations = 0
-	}
+	widest := s.widest()
 	if s.request.Any {
 		return s.within(widest)
 	}
@@ -176,7 +186,7 @@ func (s *Search) unitsOf(l level) (units []int32, owed uint64) {
 		case bits.OnesCount64(owed) < mostTerms:
 			owed |= term
 		default:
-			s.banned |= term
+			s.banned, s.gaveUp = s.banned|term, true
 		}
 	}
 	return units, owed
@@ -207,7 +217,22 @@ func (s *Search) admit(units []int32, terms, owed uint64) bool {
 			total += s.pays[unit] + 1 // shortfalls are rounded
 		}
 	}
-	return total >= shortfall
+	return total >= shortfall || s.payTogether(units)
+}
+
+// payTogether reports whether all admitted units together leave no shortfall. They may earn another queue's
+// claim than the one that is nearest for each of them alone.
+func (s *Search) payTogether(units []int32) bool {
+	quota := s.request.Quota
+	units = slices.DeleteFunc(slices.Clone(units), func(unit int32) bool { return !s.admitted[unit] })
+	for _, unit := range units {
+		quota.Take(unit)
+	}
+	paid := s.shortfall() == 0
+	for _, unit := range slices.Backward(units) {
+		quota.Release(unit)
+	}
+	return paid
 }
 
 // payers returns the admitted units that free quota, the most for their price first.

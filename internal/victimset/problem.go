@@ -19,6 +19,8 @@
 //     price, until none is left. Then reprieve.
 //  3. improve.go: drop some victims, complete the set again with noise on the prices, and keep the
 //     result unless it is worse. The most promising domains share a number of steps for that.
+//  4. balance.go: if that finds no plan, look for nodes whose victims add up to what each borrower
+//     can give back.
 //
 // The noise has a fixed seed and work is counted in steps, so an input always gives the same plan.
 package victimset
@@ -102,6 +104,17 @@ type Quota interface {
 	// Shortfall returns what further victims have to free for the limits and these terms, in
 	// parts of which a worker requests Slot.
 	Shortfall(terms uint64) int64
+	// Loans returns the accounts from which a unit takes something back. It is asked without victims.
+	Loans(unit int32) []Loan
+}
+
+// A Loan is what one unit takes back from an account, such as the GPUs that a queue has borrowed. Victims that
+// stay within every account are allowed together.
+type Loan struct {
+	Account int
+	Amount  int64
+	Lent    int64 // all that the account has to give back
+	Worker  int64 // what one worker requests of it
 }
 
 // Slot is the deficit of one worker without a place.
