@@ -339,7 +339,8 @@ func (s *Search) scarcest(cost score.Plan) (helpers []*Eviction, possible bool) 
 				s.offers = append(s.offers, Offer{e.Cost, amount})
 			}
 		}
-		if !s.mayCover(missing, cost) {
+		frees := func(e *Eviction) int64 { return s.frees(e, lack) }
+		if !s.mayCover(missing, cost) || !s.pdbsAllow(list, frees, missing) {
 			return nil, false
 		}
 		if helpers == nil || len(list) < len(helpers) {
@@ -363,7 +364,8 @@ func (s *Search) mayFix(b Breach, cost score.Plan) bool {
 			missing = score.Saturated(missing, -amount)
 		}
 	}
-	possible := b.Owed > 0 && s.mayCover(b.Owed, cost)
+	fixes := func(e *Eviction) int64 { return int64(bit(s.usable(e))) * s.Plan.Fixes(e, b) }
+	possible := b.Owed > 0 && s.mayCover(b.Owed, cost) && s.pdbsAllow(s.Cluster.Pool(b.Queue), fixes, b.Owed)
 	if !possible {
 		s.Obstacles[b.Rule] = cmp.Or(s.Obstacles[b.Rule], b)
 	}
