@@ -61,7 +61,8 @@ func (c *Cluster) Commit(r *Result) error {
 }
 
 // CommitGroup is [Cluster.Commit] for a gang: each member is nominated to its
-// assignment. Members without one keep the nomination that they have.
+// assignment. Members without one keep the nomination that they have, unless the result lists them
+// in ClearNominations.
 //
 // With [ClusterState.CustomGroups] or tenants, the members' [PodGroup] is replaced by a copy whose
 // priority is at least the gang's, so that they hold their nominations and run at that priority. This
@@ -74,19 +75,20 @@ func (c *Cluster) CommitGroup(r *GangResult) error {
 	if err := checkDecision(r.Victims, r.ClearNominations, len(nodes) > 0); err != nil {
 		return err
 	}
-	m := newCommitment(c)
+	m, others := newCommitment(c), slices.Clone(r.ClearNominations)
 	for _, a := range r.Assignments {
 		switch {
 		case r.Nomination == SetNomination && a.Node != nil:
 			m.nominate(a.Pod, a.Node.Name)
-		case r.Nomination == ClearNomination:
+		case r.Nomination == ClearNomination || slices.Contains(r.ClearNominations, a.Pod):
 			m.forget(a.Pod)
+			others = slices.DeleteFunc(others, func(p *Pod) bool { return p == a.Pod })
 		}
 	}
 	m.evict(r.Victims)
 	m.checkProtections(r.Budgets)
 	if len(nodes) > 0 {
-		m.clear(r.ClearNominations, r.Assignments[0].Pod, nodes...)
+		m.clear(others, r.Assignments[0].Pod, nodes...)
 	}
 	if err := m.apply(); err != nil {
 		return err

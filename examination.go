@@ -160,8 +160,7 @@ func (x *Examination) PreemptionMessage() string {
 		return fmt.Sprintf("found a potential placement for pod on node %s, preempting %d victims",
 			x.Node.Name, len(x.Delete)+len(x.Terminating))
 	}
-	cutShort := x.Reason == reasonCutShort || x.Reason == reasonCutAtVeto // the nodes still have the causes
-	if x.Reason != "" && !cutShort {
+	if x.Reason != "" && !x.CutShort { // after a search that was cut short the nodes still have the causes
 		return x.Reason
 	}
 	reasons := make(map[string]int)

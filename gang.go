@@ -5,10 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
-	"sync"
-
-	"example.com/preemption/internal/reclaim"
 )
 
 // A Gang is a group of pending pods that preempts as one: a training job is of
@@ -56,6 +52,18 @@ func (g *Gang) mayPreempt() bool {
 	return !slices.ContainsFunc(g.Members, func(p *Pod) bool { return p.PreemptionPolicy == PreemptNever })
 }
 
+// preemptor returns the pod that stands for the gang when Eligible is asked: its first member, at the gang's
+// priority. Callers may compare pointers, so it is a copy only if the priorities differ.
+func (g *Gang) preemptor() *Pod {
+	first := g.Members[0]
+	if first.Priority == g.Priority {
+		return first
+	}
+	raised := *first
+	raised.Priority = g.Priority
+	return &raised
+}
+
 // A Planner finds room for a gang: [GivenPlacement] or [BestPlacement]. Nil is
 // GivenPlacement{}.
 type Planner interface {
@@ -90,9 +98,10 @@ var ErrGangRelease = errors.New("preemption for groups is modelled from release 
 //     for it. If fewer than MinCount members can be placed preemption is unhelpful.
 //
 // Victims are units of strictly lower priority, or with AnyPriority of any, on whatever node, that
-// Eligible accepts; it is asked about the first member. Accept is asked about a plan that evicts: for
-// each node used, with the first member there and all victims of the plan. After a veto the
-// planners search for another plan, and also ask Accept about parts of plans, in no order.
+// Eligible accepts; it is asked about the first member, or about a copy of it that has the gang's
+// priority. Accept is asked about a plan that evicts: for each node used, with the first member there
+// and all victims of the plan. After a veto the planners search for another plan, and also ask Accept
+// about parts of plans, in no order.
 //
 // With [ClusterState.CustomGroups] or tenants, a gang never evicts its own group, takes the place of
 // nominees at the gang's priority, and does not wait on a node that has become infeasible.
@@ -121,119 +130,17 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	result := func(o Outcome, reason string) *GangResult {
-		r := &GangResult{Gang: g, Release: c.groupRelease(), Outcome: o, Reason: reason, Budgets: e.Budgets}
-		for _, m := range g.Members {
-			r.Assignments = append(r.Assignments, Assignment{Pod: m})
-		}
-		return r
-	}
 	if len(g.Members) == 0 {
-		r := result(OutcomeFits, "")
-		r.Exact = true
-		return r, nil
+		return &GangResult{Gang: g, Release: c.groupRelease(), Outcome: OutcomeFits, Budgets: e.Budgets, Exact: true}, nil
 	}
 	if planner == nil {
 		planner = GivenPlacement{}
 	}
-
-	// As the cluster is.
 	q, err := e.sparingOwnGroups(c, g.Members...).newGangQuery(ctx, c, g)
 	if err != nil {
 		return nil, err
 	}
-	q.asIs = sync.OnceValues(func() (*gangPlan, error) { return planner.plan(q, false) })
-	if planner.placer() != nil || q.mayFitAsIs() {
-		p, err := q.asIs()
-		if err != nil {
-			return nil, err
-		}
-		if p.placed() == len(g.Members) {
-			r := result(OutcomeFits, "")
-			p.fill(q, r)
-			return r, nil
-		}
-	}
-
-	// Whether anything may be evicted.
-	rules := c.groupRelease().rules()
-	leaving, err := q.leaving()
-	switch {
-	case err != nil:
-		return nil, err
-	case (g.mayPreempt() || rules.gangsWaitFirst) && len(leaving) > 0:
-		r := result(OutcomeWaiting, ReasonOngoing)
-		r.Waiting = byImportance(leaving)
-		return r, nil
-	case !g.mayPreempt():
-		return q.fitsOr(result(OutcomeIneligible, ReasonNever))
-	case !c.hasTenants() && !q.hasVictims():
-		r := result(OutcomeUnhelpful, ReasonNoGangVictims)
-		r.Code = Unschedulable
-		if rules.gangsGiveUp {
-			r.Code = Unresolvable
-		}
-		return q.fitsOr(r)
-	}
-
-	// With victims.
-	p, err := planner.plan(q, true)
-	if err != nil {
-		return nil, err
-	}
-	if !p.starts() {
-		if ctx.Err() != nil {
-			return nil, context.Cause(ctx) // that there is no plan is not known
-		}
-		r := result(OutcomeUnhelpful, p.status.Message())
-		r.Code = p.status.Code
-		p.refuse(r)
-		switch {
-		case q.cutShort && !p.exact:
-			r.Reason += "; " + reasonCutShort
-		case q.vetoed && !p.exact:
-			r.Reason = strings.TrimPrefix(r.Reason+"; "+reasonCutAtVeto, "; ") // a veto need not give a reason
-		}
-		if q.upstream || g.minCount() == len(g.Members) {
-			return r, nil
-		}
-
-		// Enough members may fit as it is, where all plans for more were vetoed or illegal.
-		if p, err = q.asIs(); err != nil {
-			return nil, err
-		}
-		if !p.starts() {
-			return r, nil
-		}
-		p.exact = false
-	}
-	o := OutcomePreempt
-	if len(p.victims) == 0 {
-		o = OutcomeFits // those that are placed, though not all are
-		if p, err = q.preferredAsIs(p); err != nil {
-			return nil, err
-		}
-	}
-	r := result(o, "")
-	p.fill(q, r)
-	return r, nil
-}
-
-// fitsOr returns that the gang fits if it can start without evictions, and otherwise the refusal.
-func (q *gangQuery) fitsOr(refusal *GangResult) (*GangResult, error) {
-	p, err := q.asIs()
-	switch {
-	case err != nil:
-		return nil, err
-	case q.interrupted:
-		return nil, context.Cause(q.ctx)
-	case p.starts():
-		refusal.Outcome, refusal.Reason, refusal.Code = OutcomeFits, "", Fits
-		p.fill(q, refusal)
-	case refusal.Outcome == OutcomeUnhelpful:
-		p.refuse(refusal)
-	}
-	return refusal, nil
+	return q.decide(planner)
 }
 
 func (g *Gang) minCount() int {
@@ -241,6 +148,19 @@ func (g *Gang) minCount() int {
 		return len(g.Members)
 	}
 	return max(g.MinCount, g.Required)
+}
+
+// least returns the smallest sum of some amount over members that are enough to start.
+func (g *Gang) least(amount func(member *Pod) int64) (sum int64) {
+	amounts := make([]int64, len(g.Members))
+	for i, m := range g.Members {
+		amounts[i] = amount(m)
+	}
+	slices.Sort(amounts[g.Required:])
+	for _, a := range amounts[:g.minCount()] {
+		sum = saturated(sum, a)
+	}
+	return sum
 }
 
 // validate refuses a gang that makes no sense, or that has nowhere to go.
@@ -283,272 +203,4 @@ func (g *Gang) validate(c *Cluster) error {
 // member reports whether a pod is one of the gang's.
 func (g *Gang) member(p *Pod) bool {
 	return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, p) })
-}
-
-// gangQuery is one decision for a gang under way.
-type gangQuery struct {
-	*Evaluator
-	ctx       context.Context
-	cluster   *Cluster
-	gang      *Gang
-	ceiling   int32 // victims are below this priority, unless they are reclaimed
-	sorted    *gangFilters
-	domains   []domain
-	asIs      func() (*gangPlan, error)    // the plan without evictions, made once
-	coupled   func() bool                  // whether victims on different nodes depend on each other
-	odd       func() bool                  // whether a unit may rank above the priorities of its pods
-	losses    func() [][]loss              // by node
-	tenancy   func() *tenancy              // the rules between tenants, which without any are those of priority
-	related   func() map[*Pod]bool         // see findRelated
-	sizes     func() [][]float64           // by member; see compareSizes
-	violating func() (map[*Pod]int, error) // see findViolating
-	problems  map[bool]*gangProblem        // with evictions and without
-
-	domain *domain // that an attempt is asked about
-	// sparesNominees makes every nominee hold its place, except on the nodes that the gang has cleared.
-	sparesNominees bool
-
-	// reclaimable narrows the potential victims while a placer is asked in a cluster with tenants.
-	reclaimable func(*Victim) bool
-
-	upstream    bool // the answer is kube-scheduler's own, with its quirks, so it is not checked
-	vetoed      bool // Accept has refused a plan, so it is worth asking while searching
-	cutShort    bool // a search has ended without a plan before it had seen all
-	interrupted bool // the context ended, and a hook went unasked: no plan can be trusted
-}
-
-func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gangQuery, error) {
-	sorted, err := newGangFilters(ctx, e.filters(), g, c)
-	if err != nil {
-		return nil, err
-	}
-	q := &gangQuery{
-		Evaluator: e, ctx: ctx, cluster: c, gang: g, ceiling: ceiling(g.Priority, e.AnyPriority),
-		sorted: sorted, domains: c.domainsFor(g),
-	}
-	if c.hasTenants() && e.Trace != nil { // a reprieve is a means there, and may not be the plan
-		untraced := *e
-		untraced.Trace, q.Evaluator = nil, &untraced
-	}
-	q.coupled = sync.OnceValue(func() bool { return c.couplesNodes(q.ceiling) })
-	q.odd = sync.OnceValue(func() bool {
-		return slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
-	})
-	q.losses, q.related = sync.OnceValue(q.findLosses), sync.OnceValue(q.findRelated)
-	q.sizes = sync.OnceValue(q.findSizes)
-	q.violating, q.problems = sync.OnceValues(q.findViolating), make(map[bool]*gangProblem)
-	q.tenancy = sync.OnceValue(func() *tenancy {
-		t := e.newTenancy(ctx, c, g)
-		t.byCost = true
-		return t
-	})
-	return q, nil
-}
-
-// interrupt reports whether the context is done. The caller then skips a hook, so that there is
-// no decision.
-func (q *gangQuery) interrupt() bool {
-	q.interrupted = q.ctx.Err() != nil
-	return q.interrupted
-}
-
-// comparison returns Compare, which is no longer asked once the context is done: a gang may sort
-// every pod of the cluster.
-func (q *gangQuery) comparison() func(a, b *Victim) int {
-	if q.Compare == nil {
-		return nil
-	}
-	return func(a, b *Victim) int {
-		if q.interrupt() {
-			return 0
-		}
-		return q.Compare(a, b)
-	}
-}
-
-// accepted returns the plan, or a refusal if Accept vetoes it.
-func (q *gangQuery) accepted(p *gangPlan) *gangPlan {
-	if !p.starts() {
-		return p
-	}
-	if status := q.accepts(q.gang.Members, p.nodes, p.victims); !status.Fits() {
-		q.vetoed = true
-		return q.refusal(status)
-	}
-	return p
-}
-
-// refusal returns the plan that places no member, for a reason.
-func (q *gangQuery) refusal(status Status) *gangPlan {
-	p := q.newPlan()
-	for i := range p.nodes {
-		p.refused(i, status.Message(), status)
-	}
-	return p
-}
-
-func (q *gangQuery) newPlan() *gangPlan {
-	members := len(q.gang.Members)
-	return &gangPlan{gang: q.gang, nodes: make([]*Node, members), reasons: make([]string, members)}
-}
-
-// leaving returns the victims of an earlier round that are still on their way out, on
-// the nodes that members are nominated to: each pod once, as a unit of its own.
-func (q *gangQuery) leaving() (leaving []*Victim, err error) {
-	c := q.cluster
-	seen := make(map[*Node]bool)
-	for i, m := range q.gang.Members {
-		n := c.Node(c.nominationOf(m))
-		if n == nil || seen[n] || c.slots[c.indexOf(n)].leaving == 0 {
-			continue
-		}
-		if inVain, err := q.waitsInVain(i, n); err != nil {
-			return nil, err
-		} else if inVain {
-			continue
-		}
-		seen[n] = true
-		for _, p := range c.PodsOn(n) {
-			if p.Termination != TerminatingByPreemption {
-				continue
-			}
-			v := c.Release().PodVictim(p, n, c.Groups())
-			if c.awaits(q.gang.Priority, q.AnyPriority, v) && q.eligible(v) {
-				leaving = append(leaving, v)
-			}
-		}
-	}
-	return leaving, nil
-}
-
-// waitsInVain reports whether no eviction makes its nominated node feasible for a member, as when the
-// node has been cordoned. kube-scheduler's gangs wait all the same.
-func (q *gangQuery) waitsInVain(member int, n *Node) (bool, error) {
-	c := q.cluster
-	if !c.beyondUpstream() {
-		return false, nil
-	}
-
-	// Its affinity may need the other members, on their nominated nodes.
-	nodes := make([]*Node, len(q.gang.Members))
-	for i, m := range q.gang.Members[:member+1] {
-		nodes[i] = c.Node(c.nominationOf(m))
-	}
-	test, err := q.startRun(member, nodes, nil)
-	if err != nil {
-		return false, err
-	}
-	status, err := test.fits()
-	return status.Code == Unresolvable, err
-}
-
-// mayEvict reports whether the gang may evict a unit.
-func (q *gangQuery) mayEvict(v *Victim) bool {
-	if !q.cluster.outranks(q.gang.Members[0], q.gang.Priority, q.AnyPriority, v) ||
-		q.reclaimable != nil && !q.reclaimable(v) {
-		return false
-	}
-	return q.eligible(v)
-}
-
-func (q *gangQuery) eligible(v *Victim) bool {
-	return q.Eligible == nil || v.affected(func(n *Node) bool {
-		return !q.interrupt() && q.Eligible(q.gang.Members[0], v, n)
-	})
-}
-
-// mayEvictWith reports whether the gang may evict the unit of a pod on the node.
-func (q *gangQuery) mayEvictWith(p *Pod, on *Node) bool {
-	if u := q.cluster.unitOfPod(p); u != nil {
-		return q.mayEvict(q.cluster.victimIn(u))
-	}
-	if q.reclaimable != nil {
-		return q.mayEvict(NewPodVictim(p, on))
-	}
-	return p.Priority < q.ceiling && (q.Eligible == nil || q.mayEvict(NewPodVictim(p, on)))
-}
-
-func (q *gangQuery) hasVictims() bool {
-	for i := range q.cluster.Nodes() {
-		if slices.ContainsFunc(q.cluster.victimsAt(i), q.mayEvict) {
-			return true
-		}
-	}
-	return false
-}
-
-// victims returns all units that the gang may evict, in the order of nodes and of
-// pods on them.
-func (q *gangQuery) victims() []*Victim {
-	return q.gather(q.cluster.victimsAt)
-}
-
-// gather returns the units that the gang may evict among those listed node by
-// node, each once.
-func (q *gangQuery) gather(on func(node int) []*Victim) []*Victim {
-	var all []*Victim
-	seen := make(map[*Victim]bool) // of several pods
-	for i := range q.cluster.Nodes() {
-		for _, v := range on(i) {
-			if seen[v] || !q.mayEvict(v) {
-				continue
-			}
-			if len(v.Pods) > 1 {
-				seen[v] = true
-			}
-			all = append(all, v)
-		}
-	}
-	return all
-}
-
-// holding returns the pods nominated to the node that hold their place against a member. Other members
-// do not: they are being placed again. For kube-scheduler the member's own priority counts.
-func (q *gangQuery) holding(m *Pod, n *Node) (held []*Pod) {
-	priority := m.Priority
-	if q.cluster.beyondUpstream() {
-		priority = q.gang.Priority
-	}
-	spared := q.sparesNominees && !q.nominatedTo(n)
-	for _, p := range q.cluster.nominated[n.Name] {
-		if (spared || q.holds(p, m, priority)) && !q.gang.member(p) {
-			held = append(held, p)
-		}
-	}
-	return held
-}
-
-func (q *gangQuery) holds(nominee, m *Pod, priority int32) bool {
-	if len(q.cluster.queues.list) > 0 {
-		return !q.tenancy().yields(nominee, m, priority)
-	}
-	return !q.cluster.yields(nominee, m, priority)
-}
-
-// holdingAgainstAny returns the nominees that hold their place on a node against some member, and
-// whether they all do against each.
-func (q *gangQuery) holdingAgainstAny(n *Node) (held []*Pod, alike bool) {
-	alike = true
-	for i, m := range q.gang.Members {
-		if len(q.cluster.nominated[n.Name]) == 0 {
-			break
-		}
-		if q.sorted.alike[i] != i {
-			continue
-		}
-		own := q.holding(m, n)
-		alike = alike && (i == 0 || slices.Equal(own, held))
-		held = append(held, slices.DeleteFunc(own, func(p *Pod) bool { return slices.Contains(held, p) })...)
-	}
-	return held, alike
-}
-
-// sameNominees reports whether the same nominees hold their place against every member.
-func (q *gangQuery) sameNominees() bool {
-	c, g := q.cluster, q.gang
-	if !c.beyondUpstream() {
-		return samePriority(g.Members)
-	}
-	byRequests := c.standingOf(g.Members[0].Queue, g.Priority) == reclaim.ByPriority // see [Cluster.yields]
-	return !byRequests || len(c.nominations) == 0 || slices.Max(q.sorted.alike) == 0
 }

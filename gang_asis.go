@@ -235,7 +235,15 @@ func (q *gangQuery) mostAsIs(d domain) int {
 	return most
 }
 
-// mayFitAsIs reports false if free resources show that no domain takes all members.
+// mayFitAsIs reports false if a limit or the free resources show that no domain takes all members.
 func (q *gangQuery) mayFitAsIs() bool {
+	if len(q.cluster.queues.list) > 0 {
+		t := q.tenancy()
+		defer t.plan.Clear()
+		t.request(+1, q.gang.Members...)
+		if t.plan.OverLimit().Found() {
+			return false
+		}
+	}
 	return slices.ContainsFunc(q.domains, func(d domain) bool { return q.mostAsIs(d) == len(q.gang.Members) })
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 )
 
@@ -30,6 +29,7 @@ const domainsToExplain = 8
 // placingOneByOne returns the attempt that gives each member its best victims, or the first.
 func placingOneByOne(best bool) func(*gangChain) (finding, error) {
 	return func(c *gangChain) (finding, error) {
+		c.searched = true
 		all := c.domains
 		if g := c.problems[c.evict]; g != nil && !c.starts() {
 			all = slices.Concat(all, g.affinityDomains())
@@ -130,7 +130,7 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	defer t.plan.Clear()
 	p.given = way.at != nil
 	// For one member the search sees every plan, unless victims on other nodes could make room.
-	complete := len(way.order) == 1 && way.at == nil && !way.steered && q.sorted.local
+	complete := len(way.order) == 1 && way.at == nil && !way.steered
 	failed := none // the member before, if it found no node
 	for _, i := range way.order {
 		nodes := q.domain.indices
@@ -150,7 +150,7 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 		if err := step.cheapest(nodes); err != nil {
 			return nil, err
 		}
-		complete = complete && !step.cut && !t.narrowed()
+		complete = complete && seesOneNode(step.prepared) && !step.cut && !t.narrowed()
 		if step.node != nil {
 			p.nodes[i], failed = step.node, none
 			t.plan.Reset(step.evictions)
@@ -177,6 +177,17 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	evictions := slices.Clone(t.plan.Evictions)
 	t.plan.Clear()
 	return q.confirm(p, evictions)
+}
+
+// seesOneNode reports whether no filter can notice a victim on another node than the one that it is asked about.
+func seesOneNode(p Prepared) bool {
+	switch p := p.(type) {
+	case preparedAll:
+		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !seesOneNode(x.Prepared) })
+	case nodeStatuser, preparedFunc, preparedPodsFilter:
+		return true
+	}
+	return nodeLocal(p)
 }
 
 // A memberStep finds the place of one more member.
@@ -300,8 +311,12 @@ func (m *memberStep) search(node int) (*nodeSearch, error) {
 	return s, s.Err
 }
 
-// nodesToExplain is on how many nodes whyNot looks for reasons.
-const nodesToExplain = 8
+// whyNot looks for reasons on nodesToExplain nodes that refuse the member. Where it alone would get a place,
+// most nodes do not, so it stops after nodesToAsk searches.
+const (
+	nodesToExplain = 8
+	nodesToAsk     = 32
+)
 
 // whyNot says what stands in the member's way: with tenants, by the rules on the first nodes.
 func (m *memberStep) whyNot(nodes []int) (Status, error) {
@@ -310,12 +325,17 @@ func (m *memberStep) whyNot(nodes []int) (Status, error) {
 		return unschedulable(text + ", whoever is evicted"), nil
 	}
 	var reasons []string
-	for left := nodesToExplain; len(nodes) > 0 && left > 0; nodes = nodes[1:] {
+	asked := 0
+	for left := nodesToExplain; len(nodes) > 0 && left > 0 && asked < nodesToAsk; nodes = nodes[1:] {
 		s, err := m.search(nodes[0])
 		if err != nil {
 			return Status{}, err
 		}
-		if s == nil || s.Found {
+		if s == nil {
+			continue
+		}
+		asked++
+		if s.Found {
 			continue
 		}
 		status, err := s.refusal()
@@ -330,94 +350,4 @@ func (m *memberStep) whyNot(nodes []int) (Status, error) {
 		text += ": " + strings.Join(slices.Compact(reasons), "; ")
 	}
 	return unschedulable(text), nil
-}
-
-// What tenants add to a placement that was made without regard to queues.
-
-// withinLimits returns a plan without evictions, less the members that would break a limit.
-func (q *gangQuery) withinLimits(p *gangPlan) (*gangPlan, error) {
-	if len(q.cluster.queues.list) == 0 {
-		return p, nil
-	}
-	t := q.tenancy()
-	defer t.plan.Clear()
-	for i, m := range q.gang.Members {
-		if p.nodes[i] == nil {
-			continue
-		}
-		t.request(+1, m)
-		if b := t.plan.OverLimit(); b.Found() {
-			reason := t.describe(b)
-			p.refused(i, reason, unschedulable(reason))
-			p.exact = p.exact && len(q.sorted.byKind()) == 1
-			t.request(-1, m)
-		}
-	}
-	if q.sorted.local {
-		return p, nil
-	}
-
-	// A later member may have been feasible only beside one that is left out.
-	if _, status, _, err := q.startRuns(p.nodes, nil); err != nil || !status.Fits() {
-		return q.refusal(status), err
-	}
-	return p, nil
-}
-
-// amongReclaimable calls try while the gang's potential victims are only those that the whole gang
-// might evict without earning a claim first. That is what a placer is shown as gone.
-func (q *gangQuery) amongReclaimable(try func() error) error {
-	t := q.tenancy()
-	t.request(+1, q.gang.Members...)
-	t.survey()
-	t.plan.Clear()
-	q.reclaimable = func(v *Victim) bool {
-		tree := t.plan.Tree()
-		queue, _ := tree.Find(v.Pods[0].Queue)
-		access := t.plan.Access(queue, tree.Governs(q.cluster.quotaOf(v.Pods...)), v.Priority < q.gang.Priority)
-		return access <= reclaim.Own || len(runningPart(v).Pods) == 0
-	}
-	defer func() { q.reclaimable = nil }()
-	return try()
-}
-
-// reclaimingAtPlacer returns the attempt that finds legal victims, the best or the first, for the
-// members on the nodes of a custom placer.
-func reclaimingAtPlacer(best bool) func(*gangChain) (finding, error) {
-	return func(c *gangChain) (finding, error) {
-		return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
-			var at []*Node
-			err := c.amongReclaimable(func() (err error) {
-				at, err = c.place(c.custom, &gangView{c.cluster, c.gangQuery, c.domain.nodes, true})
-				return err
-			})
-			if err != nil {
-				return nil, err
-			}
-			return c.oneByOne(memberPlan{order: upTo(len(at)), at: at, best: best})
-		}))
-	}
-}
-
-// asUpstreamIfLegal is the attempt of kube-scheduler's method with tenants. It knows no quota, but
-// every filter and victims on any node, so a queue that changes no rule loses no plan.
-func (c *gangChain) asUpstreamIfLegal() (finding, error) {
-	p, err := c.inBestDomain(c.domains, func(*gangPlan) (p *gangPlan, err error) {
-		err = c.amongReclaimable(func() (err error) {
-			p, err = c.atPlacement(nil, true)
-			return err
-		})
-		if err != nil || !p.starts() {
-			return p, err
-		}
-		evictions, ok := c.tenancy().evictionsFor(p.victims)
-		if !ok {
-			return c.refusal(Status{Code: Unschedulable}), nil
-		}
-		return c.confirm(p, evictions)
-	})
-	if err != nil || !p.starts() {
-		return finding{}, err // the searches have the better reasons
-	}
-	return finding{plan: p}, nil
 }

@@ -27,7 +27,9 @@ type gangProblem struct {
 	ofNode               []int32     // the reverse; none for a node that no member can go to
 	// complete says that the numbers rule out no plan that the filters allow.
 	complete bool
+	others   int  // members that are not workers; the search is only a rough guess for several of them
 	steered  bool // the search asks Accept at every step
+	narrowed bool // the survey has given up on a claim that victims could earn
 
 	// By unit. That of a plain pod is made when the search first asks: most are never looked at.
 	evictions []*eviction
@@ -77,7 +79,7 @@ func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
 	if g.shape, err = q.shapeOf(worker); err != nil {
 		return nil, err
 	}
-	g.complete = g.shape.complete && len(q.gang.Members)-len(workers) <= 1
+	g.complete, g.others = g.shape.complete, len(q.gang.Members)-len(workers)
 	if err := g.findRepulsions(); err != nil {
 		return nil, err
 	}
@@ -94,6 +96,14 @@ func (q *gangQuery) newProblem(evict bool) (*gangProblem, error) {
 	return g, nil
 }
 
+// rulesOut reports whether the searches that failed have proved that there is no plan: in every domain the
+// sums were too small, and the numbers forbid nothing that the filters and the rules allow.
+func (g *gangProblem) rulesOut() bool {
+	triesEveryFloor := g.shape.skew == nil
+	confinesOthers := len(g.shape.together) > 0 && g.others > 0 // to the workers' domain, which they may not need
+	return !g.search.GaveUp() && g.complete && triesEveryFloor && !confinesOthers && !g.steered && !g.narrowed
+}
+
 // request returns what a member takes of a node.
 func (g *gangProblem) request(member int) (amounts []int64) {
 	q, m := g.query, g.query.gang.Members[member]
@@ -101,7 +111,7 @@ func (g *gangProblem) request(member int) (amounts []int64) {
 		amounts = append(amounts, q.cluster.engine.amount(m, dim))
 	}
 	for _, r := range g.repulsions {
-		amounts = append(amounts, r.request(m, q.sorted.alike[member]))
+		amounts = append(amounts, r.request(q.sorted.alike[member]))
 	}
 	return append(amounts, g.holdsPort(m))
 }
@@ -174,8 +184,8 @@ func (g *gangProblem) addUnits() (err error) {
 		g.numbers.PDBs = []int64{0} // each violating pod is charged to this one
 	}
 	defer t.plan.Clear()
-	t.request(+1, q.gang.Members...)
-	t.survey()
+	q.surveyForAnyNumber()
+	g.narrowed = t.gaveUp()
 	g.reserve()
 	seen := make(map[*groupUnit]bool)
 	for node := range c.nodes {

@@ -6,8 +6,12 @@ import "slices"
 // search over sets. A node has room for so many members of the kind. Each of them takes one, and a
 // pod in the node's domain that they cannot be beside takes all. So the search sees which evictions
 // make a node feasible, also on other nodes.
+//
+// Two kinds of members that must not share a node get a dimension of their own. Each member of the commoner
+// kind takes one, so that they can still share nodes with each other, and a member of the rival takes all.
 type repulsion struct {
 	kind      int // its first member
+	rival     int // the first member of the other kind; none for a conflict with bound pods
 	room      int64
 	conflicts *conflicts
 	term      *podTerm       // nil if the anti-affinity is that of bound pods
@@ -39,7 +43,13 @@ func (g *gangProblem) findRepulsions() error {
 			continue
 		}
 		for i, c := range shape.affinity.conflicts[ownTerms] {
-			g.addRepulsion(kind, c, &shape.affinity.antiAffinity[i])
+			term := &shape.affinity.antiAffinity[i]
+			g.addRepulsion(kind, c, term)
+			for _, other := range kinds {
+				if other[0] != kind[0] && c.perNode() && term.matches(q.gang.Members[other[0]]) {
+					g.addRivalry(kind, other)
+				}
+			}
 		}
 		for _, c := range shape.affinity.conflicts[theirTerms] {
 			g.addRepulsion(kind, c, nil)
@@ -50,12 +60,13 @@ func (g *gangProblem) findRepulsions() error {
 
 func (g *gangProblem) addRepulsion(kind []int, c *conflicts, term *podTerm) {
 	members := g.query.gang.Members
-	r := repulsion{kind: kind[0], room: int64(len(kind)), conflicts: c, term: term, nodes: make([][]int, len(c.counts))}
-	if c.total == 0 && !slices.ContainsFunc(members, r.repelsOnNode) {
-		return
+	r := repulsion{
+		kind: kind[0], rival: none, room: int64(len(kind)), conflicts: c, term: term, nodes: make([][]int, len(c.counts)),
 	}
-	if r.repelsOnNode(members[r.kind]) {
+	if term != nil && c.perNode() && term.matches(members[r.kind]) {
 		r.room = 1
+	} else if c.total == 0 && len(g.query.cluster.nominations) == 0 {
+		return
 	}
 	shares := 0
 	for node, domain := range c.ofNode {
@@ -75,17 +86,25 @@ func (g *gangProblem) addRepulsion(kind []int, c *conflicts, term *podTerm) {
 	g.repulsions = append(g.repulsions, r)
 }
 
-// repelsOnNode reports whether the term keeps a pod that is not bound off the nodes of the kind.
-func (r repulsion) repelsOnNode(p *Pod) bool {
-	return r.term != nil && r.conflicts.perNode() && r.term.matches(p)
+// addRivalry keeps two kinds of members off each other's nodes.
+func (g *gangProblem) addRivalry(a, b []int) {
+	if len(b) > len(a) || b[0] == g.worker {
+		a, b = b, a
+	}
+	same := func(r repulsion) bool { return r.kind == a[0] && r.rival == b[0] || r.kind == b[0] && r.rival == a[0] }
+	if slices.ContainsFunc(g.repulsions, same) || len(g.repulsions) == mostRepulsions {
+		return // without the dimension the dry runs may reject a proposal
+	}
+	g.complete = g.complete && len(b) == 1 // the rival's members cannot share a node
+	g.repulsions = append(g.repulsions, repulsion{kind: a[0], rival: b[0], room: int64(len(a))})
 }
 
 // request returns what a member of some kind takes.
-func (r repulsion) request(m *Pod, kind int) int64 {
-	switch {
-	case kind == r.kind:
+func (r repulsion) request(kind int) int64 {
+	switch kind {
+	case r.kind:
 		return 1
-	case r.repelsOnNode(m):
+	case r.rival:
 		return r.room
 	}
 	return 0
@@ -93,6 +112,9 @@ func (r repulsion) request(m *Pod, kind int) int64 {
 
 // free returns what a node has, beside the nominees that hold their place there.
 func (r repulsion) free(node int, held []*Pod) int64 {
+	if r.rival != none {
+		return r.room
+	}
 	blockers := int64(r.conflicts.at(r.conflicts.ofNode[node]))
 	if r.term != nil && r.conflicts.ofNode[node] != noDomain && slices.ContainsFunc(held, r.term.matches) {
 		blockers++

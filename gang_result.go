@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"example.com/preemption/internal/score"
 )
 
 // A GangResult is a decision for a gang. Nothing has been done yet.
@@ -19,6 +17,10 @@ type GangResult struct {
 	Code   Code
 	// Assignments say where each member goes, in the order of the members.
 	Assignments []Assignment
+	// Ready are the members that can be bound at once, although the outcome is to preempt or to wait: their
+	// nodes in the plan are free already. It is empty unless they make up the gang's minimum and include its
+	// required members. Bind them, and go on asking about the other members as a gang with a MinCount of one.
+	Ready []Assignment
 	// Victims have to go, most important first; since 1.38 those before the others
 	// whose eviction violates a budget.
 	Victims []*Victim
@@ -35,10 +37,12 @@ type GangResult struct {
 	Disruptions Disruptions
 	// ClearNominations are the pods of lower priority that lose their nomination to
 	// a node that members go to. Up to 1.37 none do, unless the cluster has custom groups or
-	// tenants. With queues it is as [Result.ClearNominations].
+	// tenants. With tenants it is as [Result.ClearNominations].
+	//
+	// With custom groups, tenants or Within it also lists the nominated members that the plan leaves out.
 	ClearNominations []*Pod
 	// Nomination says what becomes of the members' nominations: kept, cleared, or
-	// set to their assignments. Members without one keep theirs then.
+	// set to their assignments. Members without one keep theirs, unless ClearNominations has them.
 	Nomination Nomination
 	// Waiting are the pods that the gang waits for (waiting), on the nodes that its
 	// members are nominated to, the most important first. See [GangResult.GraceLeft].
@@ -48,6 +52,10 @@ type GangResult struct {
 	// that BestPlacement describes, or that of the given placement. Of an unhelpful
 	// outcome it says that there surely is no plan.
 	Exact bool
+	// CutShort says that an unhelpful outcome rests on a search that stopped early, or that could not
+	// express a constraint. A plan may exist, and Reason says so too. It is false for a refusal that is
+	// proved, and for one that only means that a placer has found no place.
+	CutShort bool
 
 	given bool // the plan is what a given placement costs
 }
@@ -112,6 +120,9 @@ func (r *GangResult) Explain() string {
 	for _, borrowing := range r.Borrowings {
 		fmt.Fprintf(&b, "  %s\n", borrowing)
 	}
+	if len(r.Ready) > 0 {
+		fmt.Fprintf(&b, "  %s can start at once\n", plural(len(r.Ready), "member"))
+	}
 	for _, p := range r.Waiting {
 		fmt.Fprintf(&b, "  waits for %s on %s, which is terminating\n", p, p.NodeName)
 	}
@@ -172,164 +183,4 @@ func (r *GangResult) nodesUsed() []*Node {
 		}
 	}
 	return nodes
-}
-
-// gangPlan is what a planner found: the members placed, fewer than MinCount perhaps,
-// and the victims that this takes.
-type gangPlan struct {
-	gang       *Gang
-	nodes      []*Node // by member, nil: not placed
-	reasons    []string
-	victims    []*Victim
-	violations int
-	exact      bool
-	given      bool   // what a given placement costs
-	status     Status // why no more members could be placed
-}
-
-func (p *gangPlan) placed() int {
-	n := 0
-	for _, node := range p.nodes {
-		if node != nil {
-			n++
-		}
-	}
-	return n
-}
-
-// starts reports whether enough members are placed, the required ones among them.
-func (p *gangPlan) starts() bool {
-	return p.placed() >= p.gang.minCount() && !slices.Contains(p.nodes[:p.gang.Required], nil)
-}
-
-// free reports whether all members are placed without victims. No plan is better.
-func (p *gangPlan) free() bool { return len(p.victims) == 0 && p.placed() == len(p.nodes) }
-
-// unexplained reports whether the plan is a refusal that names no cause.
-func (p *gangPlan) unexplained() bool {
-	return !p.starts() && (len(p.status.Reasons) == 0 || p.status.Reasons[0] == noRoom)
-}
-
-// refuse says in a result that too few members could be placed, and why each
-// was not.
-func (p *gangPlan) refuse(r *GangResult) {
-	r.Nomination, r.Exact = ClearNomination, p.exact
-	for i, n := range p.nodes {
-		if n == nil {
-			r.Assignments[i].Reason = p.reasons[i]
-		} else if p.placed() >= p.gang.minCount() {
-			r.Assignments[i].Reason = "a required member finds no room"
-		} else {
-			r.Assignments[i].Reason = "too few others find room"
-		}
-	}
-}
-
-// fill writes the plan into a result.
-func (p *gangPlan) fill(q *gangQuery, r *GangResult) {
-	// Whatever the outcome: where the members go, and why some go nowhere.
-	for i, n := range p.nodes {
-		r.Assignments[i].Node = n
-		if n == nil {
-			r.Assignments[i].Reason = p.reasons[i]
-		}
-	}
-	r.Exact, r.given, r.Victims, r.Violations = p.exact, p.given, p.victims, p.violations
-	r.ClearNominations, r.Borrowings = q.consequences(p)
-	if r.Outcome != OutcomePreempt {
-		return // the members are for the scheduler to bind
-	}
-
-	// What is to delete, and how many owners that disturbs.
-	r.Nomination = SetNomination
-	for _, v := range p.victims {
-		switch v.Kind {
-		case KindPod:
-			r.Disruptions.Pods++
-		case KindPodGroup:
-			r.Disruptions.PodGroups++
-		case KindCompositePodGroup:
-			r.Disruptions.CompositePodGroups++
-		}
-		for _, x := range v.Pods {
-			if x.Termination == NotTerminating {
-				r.Delete = append(r.Delete, x)
-			} else {
-				r.Terminating = append(r.Terminating, x)
-			}
-		}
-	}
-}
-
-// consequences returns the nominations that a plan clears, and who had borrowed what it reclaims.
-func (q *gangQuery) consequences(p *gangPlan) (cleared []*Pod, borrowings []Borrowing) {
-	c := q.cluster
-	clears := c.hasTenants()
-	if len(p.victims) > 0 {
-		clears = c.beyondUpstream() || c.groupRelease().rules().gangsClearNominations
-	}
-	for i, n := range p.nodes {
-		if clears && n != nil && len(c.nominated[n.Name]) > 0 && !slices.Contains(p.nodes[:i], n) {
-			cleared = append(cleared, q.clearedOn(n, p)...)
-		}
-	}
-	if len(c.queues.list) == 0 {
-		return cleared, nil
-	}
-	t := q.tenancy()
-	defer t.plan.Clear()
-	t.request(+1, p.members()...)
-	return t.displaced(cleared, p.victims), t.borrowings(p.victims)
-}
-
-// clearedOn returns the nominees that lose their nomination to a node. They are those that give way, at the
-// gang's priority, to all members there. If the plan evicts nobody, they are only those whose room it takes.
-func (q *gangQuery) clearedOn(n *Node, p *gangPlan) []*Pod {
-	there := p.membersOn(n)
-	holding, yielding := splitNominees(q.cluster.nomineesBeside(n, q.gang.Members...), func(nominee *Pod) bool {
-		return !slices.ContainsFunc(there, func(m *Pod) bool { return q.holds(nominee, m, q.gang.Priority) })
-	})
-	if len(p.victims) > 0 {
-		return yielding
-	}
-	return q.cluster.crowdedOut(n, there, holding, yielding)
-}
-
-// members returns those that are placed.
-func (p *gangPlan) members() (placed []*Pod) {
-	for i, n := range p.nodes {
-		if n != nil {
-			placed = append(placed, p.gang.Members[i])
-		}
-	}
-	return placed
-}
-
-// membersOn returns those that are placed on a node.
-func (p *gangPlan) membersOn(n *Node) (there []*Pod) {
-	for i, on := range p.nodes {
-		if on == n {
-			there = append(there, p.gang.Members[i])
-		}
-	}
-	return there
-}
-
-// costOf returns what a plan's victims cost.
-func (q *gangQuery) costOf(p *gangPlan) score.Plan {
-	cost := q.tenancy().costOf(p.victims...)
-	cost.Violations = int64(p.violations)
-	return cost
-}
-
-// better reports whether the gang starts by p and not by o, or p places more members, or as many
-// at less cost.
-func (q *gangQuery) better(p, o *gangPlan) bool {
-	if a, b := p.starts(), o.starts(); a != b {
-		return a
-	}
-	if a, b := p.placed(), o.placed(); a != b {
-		return a > b
-	}
-	return q.costOf(p).Compare(q.costOf(o)) < 0
 }

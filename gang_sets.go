@@ -2,12 +2,10 @@ package preemption
 
 import (
 	"context"
-	"math"
 	"slices"
 	"sort"
 
 	"example.com/preemption/internal/reclaim"
-	"example.com/preemption/internal/victimset"
 )
 
 // The search over sets of victims, internal/victimset, proposes a plan from the numbers of
@@ -19,29 +17,52 @@ const (
 	bestSetSteps    = 300_000
 )
 
-// searchingSets returns the attempt of that search. If it is steered, Accept is asked about every set
-// on the way, as if it refused more victims wherever it refuses fewer.
-func searchingSets(steps int, steered bool) func(*gangChain) (finding, error) {
+// searchingSets returns the attempt of that search. Once Accept has vetoed a plan, the search runs again
+// and asks Accept about every set on the way, as if it refused more victims wherever it refuses fewer.
+func searchingSets(steps int) func(*gangChain) (finding, error) {
 	return func(c *gangChain) (finding, error) {
+		c.searched = true
 		problem, err := c.problem(c.evict)
 		if problem == nil || err != nil {
 			return finding{}, err
 		}
-		problem.steered = steered
-		return c.searchSets(problem, steps)
+		problem.steered = false
+		unsteered, err := c.searchSets(problem, steps)
+		if err != nil || !c.vetoed || !c.evict || unsteered.proof == provedBest {
+			return unsteered, err
+		}
+		problem.steered = true
+		steered, err := c.searchSets(problem, steps)
+		switch {
+		case unsteered.plan == nil:
+			return steered, err
+		case err == nil && steered.plan != nil && c.better(steered.plan, unsteered.plan):
+			unsteered.plan = steered.plan
+		}
+		return unsteered, err
 	}
 }
 
 // searchSets finds no plan if the search has none, or the dry runs reject its proposal.
-func (q *gangQuery) searchSets(problem *gangProblem, steps int) (finding, error) {
+func (c *gangChain) searchSets(problem *gangProblem, steps int) (finding, error) {
+	q := c.gangQuery
+
 	// If not all members can be placed, those are left out that are optional and largest.
 	order := q.largestFirst(q.gang.Required)
 	optional := order[q.gang.Required:]
 	slices.SortStableFunc(optional, q.compareSizes)
 	proposed, count := problem.solveForMost(order, steps)
-	counted := problem.complete && !problem.steered
+	counted := problem.complete && problem.others <= 1 && !problem.steered
+	optionalAlike := !slices.ContainsFunc(optional, func(i int) bool {
+		return q.sorted.alike[i] != q.sorted.alike[optional[0]]
+	})
 	if count == 0 {
-		q.cutShort = q.cutShort || problem.search.GaveUp()
+		// Of optional members that differ, others than the smallest might fit.
+		triedEveryChoice := optionalAlike || q.gang.minCount() == len(order)
+		if triedEveryChoice && problem.rulesOut() && !c.starts() && q.ctx.Err() == nil {
+			return c.provedRefusal(problem.worker, "")
+		}
+		q.cutShort = q.cutShort || problem.search.GaveUp() && !problem.steered
 		return finding{proof: provedIf(counted)}, context.Cause(q.ctx)
 	}
 	p := q.newPlan()
@@ -61,8 +82,7 @@ func (q *gangQuery) searchSets(problem *gangProblem, steps int) (finding, error)
 	if p.free() {
 		return finding{p, provedBest}, nil
 	}
-	differs := func(i int) bool { return q.sorted.alike[i] != q.sorted.alike[optional[0]] }
-	return finding{p, provedIf(counted && (count == len(order) || !slices.ContainsFunc(optional, differs)))}, nil
+	return finding{p, provedIf(counted && (count == len(order) || optionalAlike))}, nil
 }
 
 func provedIf(counted bool) proof {
@@ -200,167 +220,4 @@ func (c *Cluster) violatingPods(victims []*Victim) map[*Pod]int {
 		pods[v.Victim.Pods[0]] = v.Pods
 	}
 	return pods
-}
-
-// A gangShape is what the workers' constraints mean for counting. Three shapes can be counted:
-//
-//   - workers that are attracted by each other, or by a launcher, go to one domain with it;
-//   - workers that repel each other from a zone go one to each;
-//   - a spread that counts the workers bounds how many go to each zone.
-//
-// Affinity towards running pods rules nodes out as things stand. Other anti-affinity is a [repulsion].
-type gangShape struct {
-	worker   *Pod
-	affinity *preparedAffinity // nil: none is concerned with a worker
-	spread   *preparedSpread
-	together []*domains // of which the workers share one
-	zones    *domains   // nil: none
-	skew     *spread    // of the zones; nil if each takes one worker
-	counted  []bool     // by zone: it counts for the skew
-	// complete says that nothing is ruled out that the filters could allow.
-	complete bool
-}
-
-func (q *gangQuery) shapeOf(worker *Pod) (gangShape, error) {
-	s := gangShape{worker: worker, complete: true}
-	for _, f := range sortFilters(q.sorted.present).own {
-		if !isTopologyFilter(f) {
-			continue
-		}
-		prepared, err := f.Prepare(worker, q.cluster)
-		if err != nil {
-			return s, &FilterError{f.Name(), err}
-		}
-		switch p := prepared.(type) {
-		case *preparedAffinity:
-			s.readAffinity(p, topologyOf(q.cluster), q.gang.Members)
-		case *preparedSpread:
-			s.readSpread(p, q.cluster.nodes)
-		}
-	}
-	return s, nil
-}
-
-func (s *gangShape) readAffinity(p *preparedAffinity, t topology, members []*Pod) {
-	s.affinity = p
-	attracts := func(m *Pod) bool { return matchesAll(p.affinity, m) }
-	if p.anywhere == 0 && slices.ContainsFunc(members, attracts) {
-		for _, a := range p.attractors {
-			s.together = append(s.together, a.domains)
-		}
-	} else if len(p.affinity) > 0 {
-		s.complete = false
-	}
-	for _, term := range p.antiAffinity {
-		if d := t.domains(term.key); term.matches(s.worker) && !d.perNode() && s.zones == nil {
-			s.zones = d
-		}
-	}
-}
-
-// readSpread takes the first constraint that counts the workers for the zones.
-func (s *gangShape) readSpread(p *preparedSpread, nodes []*Node) {
-	s.spread = p
-	for i := range p.spreads {
-		x := &p.spreads[i]
-		s.complete = s.complete && x.self == 1 && slices.Max(append(x.counts, 0)) == 0
-		if x.self == 0 || s.zones != nil {
-			continue
-		}
-		s.zones, s.skew, s.counted = x.domains, x, make([]bool, len(x.counts))
-		for node, n := range nodes {
-			if p.labelled(node) && x.admits(s.worker, n) {
-				s.counted[x.ofNode[node]] = true
-			}
-		}
-	}
-}
-
-// perNode reports whether every node is a domain of its own, as by its host name.
-func (d *domains) perNode() bool { return len(d.numbers) == len(d.ofNode) }
-
-// split returns the nodes of the gang's domains, divided further where workers attract each other.
-func (s *gangShape) split(list []domain) (parts [][]int) {
-	for _, d := range list {
-		parts = append(parts, d.indices)
-	}
-	for _, d := range s.together {
-		var finer [][]int
-		for _, part := range parts {
-			numbers := make(map[int32]int)
-			for _, node := range part {
-				value := d.ofNode[node]
-				if value == noDomain {
-					continue
-				}
-				if _, known := numbers[value]; !known {
-					numbers[value], finer = len(finer), append(finer, nil)
-				}
-				finer[numbers[value]] = append(finer[numbers[value]], node)
-			}
-		}
-		parts = finer
-	}
-	return parts
-}
-
-// place returns how many workers the constraints let a node take, and its zone. Zone 0 is that of
-// the nodes in none.
-func (s *gangShape) place(node int) (most int, zone int32) {
-	if s.spread != nil && !s.spread.labelled(node) || s.affinity != nil && s.rejects(node) {
-		return 0, 0
-	}
-	if s.zones != nil {
-		zone = s.zones.ofNode[node] + 1
-	}
-	return math.MaxInt, zone
-}
-
-// rejects reports whether a node lacks the running pods that attract a worker.
-func (s *gangShape) rejects(node int) bool {
-	unattracted := func(a domainCounts) bool { return a.at(a.ofNode[node]) == 0 }
-	return s.together == nil && slices.ContainsFunc(s.affinity.attractors, unattracted)
-}
-
-// zonesFor returns the bounds on zones that are worth a search for so many workers. Under a spread
-// every zone ends at a floor or above, and none that gets a worker ends more than the skew above
-// it. Of the possible floors the lowest, the highest and the one between are tried.
-func (s *gangShape) zonesFor(workers int) (choices [][]victimset.Zone) {
-	switch {
-	case s.zones == nil:
-		return [][]victimset.Zone{nil}
-	case s.skew == nil:
-		single := slices.Repeat([]victimset.Zone{{Most: 1}}, len(s.zones.numbers))
-		return [][]victimset.Zone{append([]victimset.Zone{{Most: workers}}, single...)}
-	case len(s.skew.levels) == 0: // with fewer domains than MinDomains the floor is zero
-		zones, _, _ := s.zonesAt(0)
-		return [][]victimset.Zone{zones}
-	}
-	lowest := int(s.skew.levels[0].pods)
-	from := lowest + sort.Search(workers, func(i int) bool {
-		_, _, most := s.zonesAt(lowest + i)
-		return most >= workers
-	})
-	to := lowest + sort.Search(workers+1, func(i int) bool {
-		_, least, _ := s.zonesAt(lowest + i)
-		return least > workers
-	}) - 1
-	for _, floor := range slices.Compact([]int{to, (from + to) / 2, from}) {
-		zones, _, _ := s.zonesAt(floor)
-		choices = append(choices, zones)
-	}
-	return choices
-}
-
-// zonesAt returns the bounds for a floor, and their sums.
-func (s *gangShape) zonesAt(floor int) (zones []victimset.Zone, least, most int) {
-	zones = make([]victimset.Zone, 1+len(s.counted))
-	for z, pods := range s.skew.counts {
-		if s.counted[z] {
-			short := floor - int(pods)
-			zones[z+1] = victimset.Zone{Least: max(short, 0), Most: max(short+int(s.skew.constraint.MaxSkew), 0)}
-			least, most = least+zones[z+1].Least, most+zones[z+1].Most
-		}
-	}
-	return zones, least, most
 }

@@ -48,8 +48,9 @@ func (c *Cluster) outside(v *Victim) bool {
 
 // outranks is the priority rule without Eligible: a victim has a strictly lower priority, unless it is
 // reclaimed or has been evicted already. Reclaiming takes two queues and two pods that are inside the
-// quotas. For a gang the priority is the group's.
-func (c *Cluster) outranks(preemptor *Pod, priority int32, anyPriority bool, v *Victim) bool {
+// quotas.
+func (c *Cluster) outranks(preemptor *Pod, anyPriority bool, v *Victim) bool {
+	priority := preemptor.Priority
 	notEvicted := func(p *Pod) bool { return !c.anyoneAwaits(p) }
 	if c.rankOf(v) < ceiling(priority, anyPriority) || !slices.ContainsFunc(v.Pods, notEvicted) {
 		return true

@@ -55,6 +55,7 @@ func (e *Evaluator) sign(c *Cluster, r *Result) {
 	if r.Outcome == OutcomeUnhelpful && r.Reason == "" && e.Victims == VictimsBest && !r.Exact && !c.hasTenants() {
 		r.Reason = reasonCutShort
 	}
+	r.CutShort = r.Reason == reasonCutShort || r.Reason == reasonCutAtVeto
 }
 
 // preemptFew decides without evaluating every node, and reports false where that cannot be done.

@@ -38,7 +38,8 @@ type nodeBounds struct {
 type boundItem struct {
 	cost     score.Plan
 	access   reclaim.Access
-	borrower int // the queue whose excess limits how much of such items goes, none if nothing does
+	borrower int   // the queue whose excess limits how much of such items goes, none if nothing does
+	pod      int32 // its number if it is a plain pod that is running, else none
 }
 
 // A loan is what the items of one borrower could give back of the only asked resource.
@@ -155,6 +156,9 @@ func (b *nodeBounds) beat(cost score.Plan) {
 func (b *nodeBounds) read(node int) {
 	c, table := b.tenancy.cluster, b.tenancy.cluster.engine.table
 	b.items, b.amounts = b.items[:0], b.amounts[:0]
+	if b.tenancy.frozen {
+		return
+	}
 
 	// Without groups a row is in the order of own priorities, and only a terminating pod costs less
 	// than its priority says.
@@ -209,7 +213,7 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 			cost = score.Free
 		}
 		request := func(dim int) int64 { return c.engine.table.Request(node, i, dim) }
-		b.add(u.members[0], boundItem{cost, access, none}, request)
+		b.add(u.members[0], boundItem{cost, access, none, none}, request)
 		return
 	}
 	for _, id := range u.members {
@@ -217,7 +221,7 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 			continue
 		}
 		p := c.pods.at(id).pod
-		item := boundItem{b.withCost(score.PlanOfPod(p.Priority, startOf(p.Start)), score.TotalOf(p.Cost)), access, none}
+		item := boundItem{b.withCost(score.PlanOfPod(p.Priority, startOf(p.Start)), score.TotalOf(p.Cost)), access, none, none}
 		if c.isLeaving(id) {
 			item.cost = score.Free
 		}
@@ -229,11 +233,11 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 // frees.
 func (b *nodeBounds) addPod(id int32, access reclaim.Access, cost score.Plan, leaving bool,
 	request func(dim int) int64) {
-	t, item := b.tenancy, boundItem{cost, access, none}
+	t, item := b.tenancy, boundItem{cost, access, none, id}
 	q, _ := t.cluster.queueOf(id)
 	switch {
 	case leaving:
-		item.cost = score.Free
+		item.cost, item.pod = score.Free, none
 	case access != reclaim.Own:
 		if t.plan.Standing != reclaim.Critical {
 			item.borrower = q

@@ -18,12 +18,13 @@ type tenancy struct {
 	evaluator *Evaluator
 	ctx       context.Context
 	cluster   *Cluster
-	preemptor *Pod  // for a gang, its first member
+	preemptor *Pod  // see [Gang.preemptor]
 	priority  int32 // for a gang, the group's
 	byCost    bool  // Pod.Cost counts
 	costFirst bool  // it ranks before the top priority
 	byPinned  bool  // Pod.Pinned counts
 	nominees
+	frozen bool // nobody may be evicted, as while a gang is placed as it is
 
 	units   []boundUnit         // by the ID of an eviction
 	ofPod   map[int32]*eviction // of plain pods; nil: it may not be evicted
@@ -49,7 +50,7 @@ var noQueues, _ = quota.New(nil)
 func (e *Evaluator) newTenancy(ctx context.Context, c *Cluster, g *Gang) *tenancy {
 	members, priority := g.Members, g.Priority
 	t := &tenancy{
-		evaluator: e, ctx: ctx, cluster: c, preemptor: members[0], priority: priority,
+		evaluator: e, ctx: ctx, cluster: c, preemptor: g.preemptor(), priority: priority,
 		ofPod: make(map[int32]*eviction), ofUnit: make(map[*groupUnit][]*eviction), under: make(map[int][]int32),
 		pools: make(map[int][]*eviction), pdbs: make(map[*budgetEntry]int32), reasons: make(map[reclaim.Breach]string),
 	}
@@ -123,6 +124,9 @@ func (t *tenancy) victim(e *eviction) *Victim { return t.units[e.ID].victim }
 
 // on returns the evictions with a pod on a node, the most expendable first.
 func (t *tenancy) on(node int) []*eviction {
+	if t.frozen {
+		return nil
+	}
 	var list []*eviction
 	c := t.cluster
 	for ref, priority := range c.engine.table.Ranks(node, 0) {
@@ -146,6 +150,9 @@ func (t *tenancy) on(node int) []*eviction {
 // Pool returns the evictions below a queue, on whatever node, the most expendable first. With
 // quota.None it returns all.
 func (t *tenancy) Pool(queue int) []*eviction {
+	if t.frozen {
+		return nil
+	}
 	if list, known := t.pools[queue]; known {
 		return list
 	}
@@ -295,7 +302,7 @@ func (t *tenancy) evictionsOf(u *groupUnit) []*eviction {
 // permits applies rule 4. Once the context is done it permits nothing; the search then fails.
 func (t *tenancy) permits(v *Victim) bool {
 	eligible := func(n *Node) bool { return t.ctx.Err() == nil && t.evaluator.Eligible(t.preemptor, v, n) }
-	return t.cluster.outranks(t.preemptor, t.priority, t.evaluator.AnyPriority, v) &&
+	return t.cluster.outranks(t.preemptor, t.evaluator.AnyPriority, v) &&
 		(t.evaluator.Eligible == nil || v.affected(eligible))
 }
 

@@ -11,8 +11,9 @@ import (
 )
 
 // CheckGang checks a decision for a gang, in a cluster with or without queues, before it is
-// committed. A gang that waits or is ineligible passes unchecked.
+// committed. A gang that is ineligible passes unchecked, and of one that waits only the first point holds.
 //
+//   - The members that are ready can start without any eviction, on the nodes that the plan has for them.
 //   - The plan is legal: enough members fit where they are placed, the required ones among them and
 //     all in one domain, and the rules on limits, minimums, priority and guarantees hold.
 //   - In a cluster with queues or elastic groups no victim can be spared, and the violations are
@@ -26,14 +27,20 @@ import (
 //
 // Of the settings Evaluator and Most count. The error says all that is wrong.
 func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) error {
-	if len(r.Gang.Members) == 0 || r.Outcome == preemption.OutcomeIneligible || r.Outcome == preemption.OutcomeWaiting {
+	if len(r.Gang.Members) == 0 || r.Outcome == preemption.OutcomeIneligible {
 		return nil
 	}
 	k := &planCheck{tenants: newTenants(c, &s.Evaluator, r.Gang), nodes: make([]*preemption.Node, len(r.Assignments))}
 	for i, a := range r.Assignments {
 		k.nodes[i] = a.Node
 	}
-	k.cleared = r.ClearNominations
+	k.cleared = slices.DeleteFunc(slices.Clone(r.ClearNominations), func(p *preemption.Pod) bool {
+		return slices.ContainsFunc(r.Assignments, func(a preemption.Assignment) bool { return a.Pod == p && a.Node == nil })
+	})
+	k.checkReady(r)
+	if r.Outcome == preemption.OutcomeWaiting {
+		return errors.Join(k.wrong...)
+	}
 	return k.run(r.Outcome, r.Victims, r.Violations, r.Exact && mayPreempt(r.Gang), s.Most)
 }
 
@@ -97,6 +104,23 @@ func (k *planCheck) run(
 		k.checkBest(all, len(placed), k.cost(gone))
 	}
 	return errors.Join(k.wrong...)
+}
+
+// checkReady wants the ready members to be a legal plan by themselves.
+func (k *planCheck) checkReady(r *preemption.GangResult) {
+	if len(r.Ready) == 0 {
+		return
+	}
+	nodes := make([]*preemption.Node, len(k.gang.Members))
+	for _, a := range r.Ready {
+		i := slices.Index(k.gang.Members, a.Pod)
+		planned := i >= 0 && (k.nodes[i] == a.Node || r.Outcome == preemption.OutcomeWaiting)
+		k.must(planned, "%s is ready on a node that the plan does not have for it", a.Pod)
+		nodes[max(i, 0)] = a.Node
+	}
+	k.yields = k.yielding()
+	rule := k.refusal(podSet{}, nodes)
+	k.must(rule == "", "starting the ready members breaks the rule: %s", rule)
 }
 
 // potential returns the pods that rule 4 lets the gang evict.

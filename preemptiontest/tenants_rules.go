@@ -428,7 +428,12 @@ func (t *tenants) permits(u unit) bool {
 	}
 	queue, rank, eligible := u.Pods[0].Queue, t.rank(u.Victim), t.evaluator.Eligible
 	reclaimed := queue != t.home && !t.outside(queue, rank) && !t.outside(t.home, t.gang.Priority)
-	spared := func(n *preemption.Node) bool { return eligible != nil && !eligible(t.gang.Members[0], u.Victim, n) }
+	asker := t.gang.Members[0]
+	if asker.Priority != t.gang.Priority {
+		asker = asker.Clone()
+		asker.Priority = t.gang.Priority
+	}
+	spared := func(n *preemption.Node) bool { return eligible != nil && !eligible(asker, u.Victim, n) }
 	evicted := t.hasTenants && !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool {
 		return p.Termination != preemption.TerminatingByPreemption
 	})

@@ -110,11 +110,14 @@ func (s *Simulation) tryGang(t *task) error {
 		if err := s.disclaimAll(r.ClearNominations); err != nil {
 			return err
 		}
-		return s.bindGang(t, r)
+		return s.bindMembers(t, r.Assignments, "for room beyond the gang's minimum")
 	case preemption.OutcomePreempt:
-		return s.preemptFor(t, r)
+		if err := s.preemptFor(t, r); err != nil || len(r.Ready) == 0 {
+			return err
+		}
+		return s.bindMembers(t, r.Ready, preemption.ReasonOngoing)
 	case preemption.OutcomeWaiting:
-		s.waits(t, r.Reason)
+		return s.bindMembers(t, r.Ready, r.Reason)
 	default:
 		s.waits(t, "no place for the gang: "+r.Reason)
 	}
@@ -179,22 +182,18 @@ func (s *Simulation) planner() preemption.Planner {
 	return s.world.Planner
 }
 
-// bindGang binds the members that have a place; the others stay pending.
-func (s *Simulation) bindGang(t *task, r *preemption.GangResult) error {
-	var left []*life
-	members := slices.Clone(t.members)
-	for i, l := range members {
-		n := r.Assignments[i].Node
-		if n == nil {
-			left = append(left, l)
+// bindMembers binds the members that are assigned a node. The others stay pending, and wait for a reason.
+func (s *Simulation) bindMembers(t *task, assignments []preemption.Assignment, reason string) error {
+	for _, a := range assignments {
+		if a.Node == nil {
 			continue
 		}
-		if err := s.bind(l, n.Name); err != nil {
+		if err := s.bind(s.lives[nameOf(a.Pod)], a.Node.Name); err != nil {
 			return err
 		}
 	}
-	t.members = left
-	s.waits(t, "for room beyond the gang's minimum")
+	t.members = slices.DeleteFunc(t.members, func(l *life) bool { return l.phase != phasePending })
+	s.waits(t, reason)
 	return nil
 }
 

@@ -1,0 +1,176 @@
+package preemption
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/reclaim"
+)
+
+// What nominations mean to a gang: whom it waits for, which members can start meanwhile, and which other
+// nominees hold their place against it.
+
+// leaving returns the victims of an earlier round that are still on their way out, on
+// the nodes that members are nominated to: each pod once, as a unit of its own.
+func (q *gangQuery) leaving() (leaving []*Victim, err error) {
+	c := q.cluster
+	seen := make(map[*Node]bool)
+	for i, m := range q.gang.Members {
+		n := c.Node(c.nominationOf(m))
+		if n == nil || seen[n] || c.slots[c.indexOf(n)].leaving == 0 {
+			continue
+		}
+		if inVain, err := q.waitsInVain(i, n); err != nil {
+			return nil, err
+		} else if inVain {
+			continue
+		}
+		seen[n] = true
+		for _, p := range c.PodsOn(n) {
+			if p.Termination != TerminatingByPreemption {
+				continue
+			}
+			v := c.Release().PodVictim(p, n, c.Groups())
+			if c.awaits(q.gang.Priority, q.AnyPriority, v) && q.eligible(v) {
+				leaving = append(leaving, v)
+			}
+		}
+	}
+	return leaving, nil
+}
+
+// waitsInVain reports whether no eviction makes its nominated node feasible for a member, as when the
+// node has been cordoned. kube-scheduler's gangs wait all the same.
+func (q *gangQuery) waitsInVain(member int, n *Node) (bool, error) {
+	c := q.cluster
+	if !c.beyondUpstream() {
+		return false, nil
+	}
+
+	// Its affinity may need the other members, on their nominated nodes.
+	nodes := make([]*Node, len(q.gang.Members))
+	for i, m := range q.gang.Members[:member+1] {
+		nodes[i] = c.Node(c.nominationOf(m))
+	}
+	test, err := q.startRun(member, nodes, nil)
+	if err != nil {
+		return false, err
+	}
+	status, err := test.fits()
+	return status.Code == Unresolvable, err
+}
+
+// nominatedNodes returns the node that each member is nominated to, in the domain that is being cleared.
+// A nomination elsewhere is left from an earlier plan.
+func (q *gangQuery) nominatedNodes() []*Node {
+	c, nodes := q.cluster, make([]*Node, len(q.gang.Members))
+	for i, m := range q.gang.Members {
+		// The domain with the most nominations is the first.
+		if s := c.byName[c.nominationOf(m)]; s != nil && len(q.domains) > 0 && q.domains[0].has(s.index) {
+			nodes[i] = s.node
+		}
+	}
+	return nodes
+}
+
+// ready returns the members that fit on their planned nodes before any victim is gone, if they are enough
+// for the gang to start. A gang that needs all its members has none, or it would fit.
+func (q *gangQuery) ready(planned []*Node) ([]Assignment, error) {
+	if q.gang.minCount() == len(q.gang.Members) {
+		return nil, nil
+	}
+	defer q.outlastContext()()
+	t, now := q.tenancy(), q.newPlan()
+	defer t.plan.Clear()
+	var ready []Assignment
+	for i, m := range q.gang.Members {
+		if planned[i] == nil {
+			continue
+		}
+		now.nodes[i] = planned[i]
+		test, err := q.startRun(i, now.nodes, nil)
+		if err != nil {
+			return nil, err
+		}
+		fits, err := test.passes()
+		if err != nil {
+			return nil, err
+		}
+		t.request(+1, m)
+		if fits && !t.plan.OverLimit().Found() {
+			ready = append(ready, Assignment{Pod: m, Node: planned[i]})
+			continue
+		}
+		t.request(-1, m)
+		now.nodes[i] = nil
+	}
+	if !now.starts() {
+		return nil, nil
+	}
+	return ready, nil
+}
+
+// leftOut returns the members that are nominated and have no place in a plan. The plan has counted their
+// room and quota as free, and may be in another domain, so they lose their nomination. Under kube-scheduler's
+// rules they keep it.
+func (q *gangQuery) leftOut(p *gangPlan) (members []*Pod) {
+	if !q.cluster.beyondUpstream() && q.gang.Within == "" {
+		return nil
+	}
+	for i, m := range q.gang.Members {
+		if p.nodes[i] == nil && q.cluster.nominationOf(m) != "" {
+			members = append(members, m)
+		}
+	}
+	return members
+}
+
+// holding returns the pods nominated to the node that hold their place against a member. Other members
+// do not: they are being placed again. For kube-scheduler the member's own priority counts.
+func (q *gangQuery) holding(m *Pod, n *Node) (held []*Pod) {
+	priority := m.Priority
+	if q.cluster.beyondUpstream() {
+		priority = q.gang.Priority
+	}
+	spared := q.sparesNominees && !q.nominatedTo(n)
+	for _, p := range q.cluster.nominated[n.Name] {
+		if (spared || q.holds(p, m, priority)) && !q.gang.member(p) {
+			held = append(held, p)
+		}
+	}
+	return held
+}
+
+func (q *gangQuery) holds(nominee, m *Pod, priority int32) bool {
+	if len(q.cluster.queues.list) > 0 {
+		return !q.tenancy().yields(nominee, m, priority)
+	}
+	return !q.cluster.yields(nominee, m, priority)
+}
+
+// holdingAgainstAny returns the nominees that hold their place on a node against some member, and
+// whether they all do against each.
+func (q *gangQuery) holdingAgainstAny(n *Node) (held []*Pod, alike bool) {
+	alike = true
+	for i, m := range q.gang.Members {
+		if len(q.cluster.nominated[n.Name]) == 0 {
+			break
+		}
+		if q.sorted.alike[i] != i {
+			continue
+		}
+		own := q.holding(m, n)
+		alike = alike && (i == 0 || slices.Equal(own, held))
+		held = append(held, slices.DeleteFunc(own, func(p *Pod) bool { return slices.Contains(held, p) })...)
+	}
+	return held, alike
+}
+
+// sameNominees reports whether the same nominees hold their place against every member.
+func (q *gangQuery) sameNominees() bool {
+	c, g := q.cluster, q.gang
+	if !c.beyondUpstream() {
+		return samePriority(g.Members)
+	}
+	byRequests := c.standingOf(g.Members[0].Queue, g.Priority) == reclaim.ByPriority // see [Cluster.yields]
+	return !byRequests || len(c.nominations) == 0 || slices.Max(q.sorted.alike) == 0
+}

@@ -1,0 +1,195 @@
+package preemption
+
+import (
+	"slices"
+	"strings"
+
+	"example.com/preemption/internal/score"
+)
+
+// gangPlan is what a planner found: the members placed, fewer than MinCount perhaps,
+// and the victims that this takes.
+type gangPlan struct {
+	gang       *Gang
+	nodes      []*Node // by member, nil: not placed
+	reasons    []string
+	victims    []*Victim
+	violations int
+	exact      bool
+	given      bool   // what a given placement costs
+	status     Status // why no more members could be placed
+}
+
+func (p *gangPlan) placed() int {
+	n := 0
+	for _, node := range p.nodes {
+		if node != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// starts reports whether enough members are placed, the required ones among them.
+func (p *gangPlan) starts() bool {
+	return p.placed() >= p.gang.minCount() && !slices.Contains(p.nodes[:p.gang.Required], nil)
+}
+
+// free reports whether all members are placed without victims. No plan is better.
+func (p *gangPlan) free() bool { return len(p.victims) == 0 && p.placed() == len(p.nodes) }
+
+// unexplained reports whether the plan is a refusal that names no cause.
+func (p *gangPlan) unexplained() bool {
+	return !p.starts() && (len(p.status.Reasons) == 0 || p.status.Reasons[0] == noRoom)
+}
+
+// newResult returns a result in which no member has a place.
+func (q *gangQuery) newResult(o Outcome, reason string) *GangResult {
+	r := &GangResult{Gang: q.gang, Release: q.cluster.groupRelease(), Outcome: o, Reason: reason, Budgets: q.Budgets}
+	for _, m := range q.gang.Members {
+		r.Assignments = append(r.Assignments, Assignment{Pod: m})
+	}
+	return r
+}
+
+// refuse says in a result that too few members could be placed, why each was not, and how sure that is.
+func (q *gangQuery) refuse(r *GangResult, p *gangPlan) {
+	r.Nomination, r.Exact = ClearNomination, p.exact
+	for i, n := range p.nodes {
+		if n == nil {
+			r.Assignments[i].Reason = p.reasons[i]
+		} else if p.placed() >= p.gang.minCount() {
+			r.Assignments[i].Reason = "a required member finds no room"
+		} else {
+			r.Assignments[i].Reason = "too few others find room"
+		}
+	}
+
+	// A placer's refusal is not cut short: nothing was searched, and the caller has chosen that method.
+	r.CutShort = !p.exact && (q.searched || q.cutShort || q.vetoed)
+	switch {
+	case !r.CutShort:
+	case q.vetoed && !q.cutShort:
+		r.Reason = strings.TrimPrefix(r.Reason+"; "+reasonCutAtVeto, "; ") // a veto need not give a reason
+	default:
+		r.Reason = strings.TrimPrefix(r.Reason+"; "+reasonCutShort, "; ")
+	}
+}
+
+// resultOf returns the result of a plan with which the gang starts.
+func (q *gangQuery) resultOf(p *gangPlan) (r *GangResult, err error) {
+	r = q.newResult(OutcomeFits, "")
+	for i, n := range p.nodes {
+		r.Assignments[i].Node = n
+		if n == nil {
+			r.Assignments[i].Reason = p.reasons[i]
+		}
+	}
+	r.Exact, r.given, r.Victims, r.Violations = p.exact, p.given, p.victims, p.violations
+	r.ClearNominations, r.Borrowings = q.consequences(p)
+	r.ClearNominations = append(r.ClearNominations, q.leftOut(p)...)
+	if len(p.victims) == 0 {
+		return r, nil // the members are for the scheduler to bind
+	}
+
+	r.Outcome, r.Nomination = OutcomePreempt, SetNomination
+	for _, v := range p.victims {
+		r.addVictim(v)
+	}
+	if r.Ready, err = q.ready(p.nodes); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// addVictim lists a victim's pods, and counts the owner that it disturbs.
+func (r *GangResult) addVictim(v *Victim) {
+	switch v.Kind {
+	case KindPod:
+		r.Disruptions.Pods++
+	case KindPodGroup:
+		r.Disruptions.PodGroups++
+	case KindCompositePodGroup:
+		r.Disruptions.CompositePodGroups++
+	}
+	for _, p := range v.Pods {
+		if p.Termination == NotTerminating {
+			r.Delete = append(r.Delete, p)
+		} else {
+			r.Terminating = append(r.Terminating, p)
+		}
+	}
+}
+
+// consequences returns the nominations that a plan clears, and who had borrowed what it reclaims.
+func (q *gangQuery) consequences(p *gangPlan) (cleared []*Pod, borrowings []Borrowing) {
+	c := q.cluster
+	clears := c.hasTenants()
+	if len(p.victims) > 0 {
+		clears = c.beyondUpstream() || c.groupRelease().rules().gangsClearNominations
+	}
+	for i, n := range p.nodes {
+		if clears && n != nil && len(c.nominated[n.Name]) > 0 && !slices.Contains(p.nodes[:i], n) {
+			cleared = append(cleared, q.clearedOn(n, p)...)
+		}
+	}
+	if len(c.queues.list) == 0 {
+		return cleared, nil
+	}
+	t := q.tenancy()
+	defer t.plan.Clear()
+	t.request(+1, p.members()...)
+	return t.displaced(cleared, p.victims), t.borrowings(p.victims)
+}
+
+// clearedOn returns the nominees that lose their nomination to a node. They are those that give way, at the
+// gang's priority, to all members there. If the plan evicts nobody, they are only those whose room it takes.
+func (q *gangQuery) clearedOn(n *Node, p *gangPlan) []*Pod {
+	there := p.membersOn(n)
+	holding, yielding := splitNominees(q.cluster.nomineesBeside(n, q.gang.Members...), func(nominee *Pod) bool {
+		return !slices.ContainsFunc(there, func(m *Pod) bool { return q.holds(nominee, m, q.gang.Priority) })
+	})
+	if len(p.victims) > 0 {
+		return yielding
+	}
+	return q.cluster.crowdedOut(n, there, holding, yielding)
+}
+
+// members returns those that are placed.
+func (p *gangPlan) members() (placed []*Pod) {
+	for i, n := range p.nodes {
+		if n != nil {
+			placed = append(placed, p.gang.Members[i])
+		}
+	}
+	return placed
+}
+
+// membersOn returns those that are placed on a node.
+func (p *gangPlan) membersOn(n *Node) (there []*Pod) {
+	for i, on := range p.nodes {
+		if on == n {
+			there = append(there, p.gang.Members[i])
+		}
+	}
+	return there
+}
+
+// costOf returns what a plan's victims cost.
+func (q *gangQuery) costOf(p *gangPlan) score.Plan {
+	cost := q.tenancy().costOf(p.victims...)
+	cost.Violations = int64(p.violations)
+	return cost
+}
+
+// better reports whether the gang starts by p and not by o, or p places more members, or as many
+// at less cost.
+func (q *gangQuery) better(p, o *gangPlan) bool {
+	if a, b := p.starts(), o.starts(); a != b {
+		return a
+	}
+	if a, b := p.placed(), o.placed(); a != b {
+		return a > b
+	}
+	return q.costOf(p).Compare(q.costOf(o)) < 0
+}

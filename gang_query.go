@@ -1,0 +1,176 @@
+package preemption
+
+import (
+	"context"
+	"slices"
+	"sync"
+)
+
+// gangQuery is one decision for a gang under way.
+type gangQuery struct {
+	*Evaluator
+	ctx       context.Context
+	cluster   *Cluster
+	gang      *Gang
+	preemptor *Pod  // see [Gang.preemptor]
+	ceiling   int32 // victims are below this priority, unless they are reclaimed
+	sorted    *gangFilters
+	domains   []domain
+	asIs      func() (*gangPlan, error)    // the plan without evictions, made once
+	coupled   func() bool                  // whether victims on different nodes depend on each other
+	odd       func() bool                  // whether a unit may rank above the priorities of its pods
+	losses    func() [][]loss              // by node
+	tenancy   func() *tenancy              // the rules between tenants, which without any are those of priority
+	related   func() map[*Pod]bool         // see findRelated
+	sizes     func() [][]float64           // by member; see compareSizes
+	violating func() (map[*Pod]int, error) // see findViolating
+	problems  map[bool]*gangProblem        // with evictions and without
+
+	domain *domain // that an attempt is asked about
+	// sparesNominees makes every nominee hold its place, except on the nodes that the gang has cleared.
+	sparesNominees bool
+
+	// reclaimable narrows the potential victims while a placer is asked in a cluster with tenants.
+	reclaimable func(*Victim) bool
+
+	upstream    bool // the answer is kube-scheduler's own, with its quirks, so it is not checked
+	vetoed      bool // Accept has refused a plan, so it is worth asking while searching
+	searched    bool // an attempt has chosen nodes by searching, so a refusal has to be proved
+	cutShort    bool // a search has ended without a plan before it had seen all
+	interrupted bool // the context ended, and a hook went unasked: no plan can be trusted
+}
+
+func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gangQuery, error) {
+	sorted, err := newGangFilters(ctx, e.filters(), g, c)
+	if err != nil {
+		return nil, err
+	}
+	q := &gangQuery{
+		Evaluator: e, ctx: ctx, cluster: c, gang: g, preemptor: g.preemptor(), ceiling: ceiling(g.Priority, e.AnyPriority),
+		sorted: sorted, domains: c.domainsFor(g),
+	}
+	if c.hasTenants() && e.Trace != nil { // a reprieve is a means there, and may not be the plan
+		untraced := *e
+		untraced.Trace, q.Evaluator = nil, &untraced
+	}
+	q.coupled = sync.OnceValue(func() bool { return c.couplesNodes(q.ceiling) })
+	q.odd = sync.OnceValue(func() bool {
+		return slices.ContainsFunc(c.compiled().units, func(u *groupUnit) bool { return u != nil && u.tally.Odd() })
+	})
+	q.losses, q.related = sync.OnceValue(q.findLosses), sync.OnceValue(q.findRelated)
+	q.sizes = sync.OnceValue(q.findSizes)
+	q.violating, q.problems = sync.OnceValues(q.findViolating), make(map[bool]*gangProblem)
+	q.tenancy = sync.OnceValue(func() *tenancy {
+		t := e.newTenancy(ctx, c, g)
+		t.byCost = true
+		return t
+	})
+	return q, nil
+}
+
+// interrupt reports whether the context is done. The caller then skips a hook, so that there is
+// no decision.
+func (q *gangQuery) interrupt() bool {
+	q.interrupted = q.ctx.Err() != nil
+	return q.interrupted
+}
+
+// comparison returns Compare, which is no longer asked once the context is done: a gang may sort
+// every pod of the cluster.
+func (q *gangQuery) comparison() func(a, b *Victim) int {
+	if q.Compare == nil {
+		return nil
+	}
+	return func(a, b *Victim) int {
+		if q.interrupt() {
+			return 0
+		}
+		return q.Compare(a, b)
+	}
+}
+
+// accepted returns the plan, or a refusal if Accept vetoes it.
+func (q *gangQuery) accepted(p *gangPlan) *gangPlan {
+	if !p.starts() {
+		return p
+	}
+	if status := q.accepts(q.gang.Members, p.nodes, p.victims); !status.Fits() {
+		q.vetoed = true
+		return q.refusal(status)
+	}
+	return p
+}
+
+// refusal returns the plan that places no member, for a reason.
+func (q *gangQuery) refusal(status Status) *gangPlan {
+	p := q.newPlan()
+	for i := range p.nodes {
+		p.refused(i, status.Message(), status)
+	}
+	return p
+}
+
+func (q *gangQuery) newPlan() *gangPlan {
+	members := len(q.gang.Members)
+	return &gangPlan{gang: q.gang, nodes: make([]*Node, members), reasons: make([]string, members)}
+}
+
+// mayEvict reports whether the gang may evict a unit.
+func (q *gangQuery) mayEvict(v *Victim) bool {
+	if !q.cluster.outranks(q.preemptor, q.AnyPriority, v) ||
+		q.reclaimable != nil && !q.reclaimable(v) {
+		return false
+	}
+	return q.eligible(v)
+}
+
+func (q *gangQuery) eligible(v *Victim) bool {
+	return q.Eligible == nil || v.affected(func(n *Node) bool {
+		return !q.interrupt() && q.Eligible(q.preemptor, v, n)
+	})
+}
+
+// mayEvictWith reports whether the gang may evict the unit of a pod on the node.
+func (q *gangQuery) mayEvictWith(p *Pod, on *Node) bool {
+	if u := q.cluster.unitOfPod(p); u != nil {
+		return q.mayEvict(q.cluster.victimIn(u))
+	}
+	if q.reclaimable != nil {
+		return q.mayEvict(NewPodVictim(p, on))
+	}
+	return p.Priority < q.ceiling && (q.Eligible == nil || q.mayEvict(NewPodVictim(p, on)))
+}
+
+func (q *gangQuery) hasVictims() bool {
+	for i := range q.cluster.Nodes() {
+		if slices.ContainsFunc(q.cluster.victimsAt(i), q.mayEvict) {
+			return true
+		}
+	}
+	return false
+}
+
+// victims returns all units that the gang may evict, in the order of nodes and of
+// pods on them.
+func (q *gangQuery) victims() []*Victim {
+	return q.gather(q.cluster.victimsAt)
+}
+
+// gather returns the units that the gang may evict among those listed node by
+// node, each once.
+func (q *gangQuery) gather(on func(node int) []*Victim) []*Victim {
+	var all []*Victim
+	seen := make(map[*Victim]bool) // of several pods
+	for i := range q.cluster.Nodes() {
+		for _, v := range on(i) {
+			if seen[v] || !q.mayEvict(v) {
+				continue
+			}
+			if len(v.Pods) > 1 {
+				seen[v] = true
+			}
+			all = append(all, v)
+		}
+	}
+	return all
+}

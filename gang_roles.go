@@ -1,0 +1,252 @@
+package preemption
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// Some gangs are made of parts that each need a domain: two slices that each have to share a rack, or a
+// launcher whose zone the workers avoid. The search over sets knows one domain for all members, and placing
+// members one by one never revises the node of the first. So this attempt tries each part in each domain,
+// takes the cheapest, and goes back to the next if the later parts then find no place.
+
+// Bounds of that search. Without them it would go through every combination of domains.
+const (
+	mostKindsInParts = 64 // each kind of members takes one preparation of the filters
+	mostChoices      = 32 // feasible domains that are compared for one part
+	mostRetreats     = 16 // times that a part is moved to its next domain
+)
+
+// A gangPart is members that are placed together.
+type gangPart struct {
+	members []int
+	by      *domains // all of them go to one of these; nil: anywhere
+	tied    bool     // they attract each other, so the domain is no guess
+}
+
+// roleByRole is the attempt for a gang with such parts.
+func (c *gangChain) roleByRole() (finding, error) {
+	if c.sorted.local || c.triedRoles || !c.evict && !c.mayFitAsIs() {
+		return finding{}, nil
+	}
+	c.triedRoles = true
+	parts, err := c.findParts()
+	if err != nil || len(parts) < 2 || parts[0].by == nil {
+		return finding{}, err
+	}
+	// A plan of the search over sets has all members in one domain, which is a poor one only for several slices.
+	if c.placesAll() && !parts[1].tied {
+		return finding{}, nil
+	}
+	c.searched = true
+	defer c.freezeUnlessEvicting()()
+	p, err := c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
+		p, err := c.placeParts(parts, len(c.gang.Members))
+		if err != nil || p.starts() || !c.evict || c.gang.minCount() == len(c.gang.Members) {
+			return p, err
+		}
+		return c.placeParts(parts, c.gang.minCount())
+	})
+	if err != nil || !p.starts() {
+		return finding{}, err // the other attempts have the better reasons
+	}
+	return found(p, nil)
+}
+
+// findParts divides the members. Those that need a domain come first, and of these the largest.
+func (q *gangQuery) findParts() ([]gangPart, error) {
+	kinds := listByFirst(q.sorted.alike)
+	if len(kinds) < 2 || len(kinds) > mostKindsInParts {
+		return nil, nil
+	}
+	attractions, repulsions, err := q.termsBetween(kinds)
+	if err != nil {
+		return nil, err
+	}
+	partOf := make([]*gangPart, len(kinds))
+	for k, members := range kinds {
+		partOf[k] = &gangPart{members: slices.Clone(members)}
+	}
+
+	// A kind that is tied by rack and by zone goes by its rack. The filters see to the zone.
+	slices.SortStableFunc(attractions, func(a, b kindTerm) int { return len(b.by.numbers) - len(a.by.numbers) })
+	for _, t := range attractions {
+		a, b := partOf[t.owner], partOf[t.matched]
+		if a.by != nil && a.by.key != t.by.key || b.by != nil && b.by.key != t.by.key {
+			continue
+		}
+		a.by, a.tied = t.by, true
+		for k := range partOf {
+			if a != b && partOf[k] == b {
+				partOf[k], a.members = a, append(a.members, kinds[k]...)
+			}
+		}
+	}
+
+	// Of two kinds that avoid each other's domains the smaller is kept to one, which leaves the most to the other.
+	for _, t := range repulsions {
+		smaller := slices.MinFunc([]*gangPart{partOf[t.owner], partOf[t.matched]}, func(a, b *gangPart) int {
+			return len(a.members) - len(b.members)
+		})
+		if smaller.by == nil && t.owner != t.matched && !t.by.perNode() {
+			smaller.by = t.by
+		}
+	}
+
+	var parts []gangPart
+	for k, part := range partOf {
+		if !slices.Contains(partOf[:k], part) {
+			slices.Sort(part.members)
+			parts = append(parts, *part)
+		}
+	}
+	slices.SortStableFunc(parts, func(a, b gangPart) int {
+		if d := compareBools(a.by == nil, b.by == nil); d != 0 {
+			return d
+		}
+		return len(b.members) - len(a.members)
+	})
+	return parts, nil
+}
+
+// A kindTerm is a term of one kind of members that matches another kind, or the same.
+type kindTerm struct {
+	owner, matched int // among the kinds
+	by             *domains
+}
+
+// termsBetween returns the members' affinity and anti-affinity towards each other.
+func (q *gangQuery) termsBetween(kinds [][]int) (attractions, repulsions []kindTerm, err error) {
+	topology := topologyOf(q.cluster)
+	matching := func(owner int, terms []podTerm) (list []kindTerm) {
+		for _, term := range terms {
+			for k, kind := range kinds {
+				if term.matches(q.gang.Members[kind[0]]) {
+					list = append(list, kindTerm{owner, k, topology.domains(term.key)})
+				}
+			}
+		}
+		return list
+	}
+	for k, kind := range kinds {
+		shape, err := q.shapeOf(q.gang.Members[kind[0]])
+		if err != nil {
+			return nil, nil, err
+		}
+		if shape.affinity != nil {
+			attractions = append(attractions, matching(k, shape.affinity.affinity)...)
+			repulsions = append(repulsions, matching(k, shape.affinity.antiAffinity)...)
+		}
+	}
+	return attractions, repulsions, nil
+}
+
+// A partSearch places the parts of a gang in the current domain.
+type partSearch struct {
+	*gangQuery
+	count    int // only so many first members are placed
+	retreats int
+}
+
+// A partialPlan is the places of some parts, and their victims.
+type partialPlan struct {
+	nodes     []*Node // by member
+	evictions []*eviction
+	cost      score.Plan
+}
+
+// placeParts returns a plan for so many first members, or a refusal.
+func (q *gangQuery) placeParts(parts []gangPart, count int) (*gangPlan, error) {
+	t, p := q.tenancy(), q.newPlan()
+	defer t.plan.Clear()
+
+	// The quota of all is requested at once, so that a launcher without a GPU can reclaim before the workers.
+	t.request(+1, q.gang.Members[:count]...)
+	t.survey()
+	s := &partSearch{gangQuery: q, count: count}
+	whole, err := s.extend(&partialPlan{nodes: p.nodes, cost: score.Free}, parts)
+	if whole == nil || err != nil {
+		return q.refusal(unschedulable(noRoom)), err
+	}
+	p.nodes = whole.nodes
+	for i := count; i < len(p.nodes); i++ {
+		p.refused(i, noRoom, unschedulable(noRoom))
+	}
+	t.plan.Clear()
+	return q.confirm(p, whole.evictions)
+}
+
+// extend adds the remaining parts to a plan. It returns nil if it finds no way.
+func (s *partSearch) extend(plan *partialPlan, parts []gangPart) (*partialPlan, error) {
+	if len(parts) == 0 {
+		return plan, nil
+	}
+	goOn := func(next *partialPlan) (*partialPlan, error) {
+		whole, err := s.extend(next, parts[1:])
+		if whole == nil {
+			s.retreats++
+		}
+		return whole, err
+	}
+	var choices []*partialPlan
+	for _, nodes := range s.domainsOf(parts[0]) {
+		if len(choices) == mostChoices || s.retreats > mostRetreats {
+			break
+		}
+		next, err := s.place(plan, parts[0].members, nodes)
+		switch {
+		case err != nil:
+			return nil, err
+		case next == nil:
+		case next.cost != plan.cost:
+			choices = append(choices, next)
+		default: // it adds no victim, so no other domain is cheaper
+			if whole, err := goOn(next); whole != nil || err != nil {
+				return whole, err
+			}
+		}
+	}
+	slices.SortStableFunc(choices, func(a, b *partialPlan) int { return a.cost.Compare(b.cost) })
+	for i := 0; i < len(choices) && s.retreats <= mostRetreats; i++ {
+		if whole, err := goOn(choices[i]); whole != nil || err != nil {
+			return whole, err
+		}
+	}
+	return nil, nil
+}
+
+// domainsOf returns the sets of nodes that a part is tried on. Those with the most free room come first,
+// because only so many are compared.
+func (s *partSearch) domainsOf(part gangPart) (sets [][]int) {
+	if part.by != nil {
+		sets = (&gangShape{together: []*domains{part.by}}).split([]domain{*s.domain})
+		room := make(map[int]int, len(sets)) // by the first node
+		for _, nodes := range sets {
+			room[nodes[0]] = s.mostAsIs(domain{indices: nodes})
+		}
+		slices.SortStableFunc(sets, func(a, b []int) int { return room[b[0]] - room[a[0]] })
+	}
+	if !part.tied {
+		sets = append(sets, s.domain.indices)
+	}
+	return sets
+}
+
+// place adds members to a plan one by one, each on the cheapest of the nodes. It returns nil if one finds none.
+func (s *partSearch) place(plan *partialPlan, members, nodes []int) (*partialPlan, error) {
+	t := s.tenancy()
+	next := &partialPlan{slices.Clone(plan.nodes), plan.evictions, plan.cost}
+	for _, i := range members {
+		if i >= s.count {
+			break
+		}
+		t.plan.Reset(next.evictions)
+		step := memberStep{query: s.gangQuery, member: i, placed: next.nodes}
+		if err := step.cheapest(nodes); err != nil || step.node == nil {
+			return nil, err
+		}
+		next.nodes[i], next.evictions, next.cost = step.node, step.evictions, step.cost
+	}
+	return next, nil
+}

@@ -1,0 +1,334 @@
+package preemption
+
+import (
+	"fmt"
+	"slices"
+
+	"example.com/preemption/internal/reclaim"
+)
+
+// A pending gang asks again and again, and mostly there is no plan for it. Sums show that in one pass over
+// the pods: with everybody gone whom it might evict, a limit is still exceeded or too few members fit.
+//
+// Every simplification here counts more room than there is, so a refusal is a proof. Eligible, Accept, the
+// stay rule and filters that look at other pods are left out.
+
+// mostKindsToCount bounds the kinds of members whose slots are counted on each node. Others count as placed.
+const mostKindsToCount = 8
+
+// addUp is the attempt that refuses a gang if the sums rule it out, and finds nothing otherwise.
+func (c *gangChain) addUp() (finding, error) {
+	t := c.tenancy()
+	defer c.freezeUnlessEvicting()()
+	defer t.plan.Clear()
+	if !c.surveyForProof() {
+		return finding{}, nil
+	}
+	if b := t.plan.OverLimit(); !t.costToFix(b, reclaim.IfClaimed).Reachable() {
+		return finding{c.refusal(t.breachStatus(b)), provedBest}, t.Err()
+	}
+	if !c.sorted.resources || len(c.domains) == 0 {
+		return finding{}, nil
+	}
+	sums := c.newGangSums()
+	var nearest shortage
+	for i, d := range c.domains {
+		short, err := sums.shortageIn(d)
+		if err != nil || short == nil {
+			return finding{}, err
+		}
+		if i == 0 || short.places > nearest.places {
+			nearest = *short
+		}
+	}
+	return c.provedRefusal(nearest.member, nearest.reason)
+}
+
+// freezeUnlessEvicting makes the tenancy offer no victims while the gang is placed as it is. It returns what
+// undoes that.
+func (c *gangChain) freezeUnlessEvicting() (undo func()) {
+	t := c.tenancy()
+	t.frozen = !c.evict
+	return func() { t.frozen = false }
+}
+
+// surveyForProof requests the least that the gang can start with, and leaves every pod in question that some
+// plan could evict. More members only make a claim harder, so that holds for them too. It reports false if
+// optional members differ in the resources that they ask for: the rules then depend on which are chosen.
+func (q *gangQuery) surveyForProof() bool {
+	t, least := q.tenancy(), q.leastQuota()
+	for r, wanted := range t.plan.Wanted {
+		if wanted > 0 && least[r] == 0 && t.plan.Tree().Governed(r) {
+			return false
+		}
+	}
+	t.plan.Request(least, +1)
+	pods := q.cluster.queues.members
+	t.plan.SurveyIf(pods, func(reclaim.Breach) bool { return true })
+	clear(t.pools)
+	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool {
+		return !t.costToFix(b, reclaim.IfClaimed).Reachable()
+	})
+	t.plan.SurveyIf(pods, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
+	clear(t.pools)
+	return true
+}
+
+// provedRefusal returns a refusal that is known to be right. Its reasons are those of one member on the first
+// nodes, and a reason of the proof's own if there is one.
+func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
+	t := c.tenancy()
+	defer c.freezeUnlessEvicting()()
+	defer t.plan.Clear()
+	t.plan.Clear()
+	t.plan.Request(c.leastQuota(), +1)
+	t.survey()
+	step := memberStep{query: c.gangQuery, member: member, placed: make([]*Node, len(c.gang.Members))}
+	var err error
+	if step.prepared, err = c.sorted.prepareBeside(c.gang.Members[member], c.cluster, nil); err != nil {
+		return finding{}, err
+	}
+	var nodes []int
+	for _, d := range c.domains {
+		nodes = append(nodes, d.indices...)
+	}
+	status, err := step.whyNot(nodes)
+	if err != nil {
+		return finding{}, err
+	}
+	if reason != "" {
+		status = unschedulable(status.Message() + "; " + reason)
+	}
+	return finding{c.refusal(status), provedBest}, t.Err()
+}
+
+// gangSums adds up what the nodes of a domain could offer a gang. Amounts are by the demands of the bounds.
+type gangSums struct {
+	*gangQuery
+	bounds *nodeBounds
+	kinds  []countedKind
+	others int     // members of the kinds that are not counted
+	least  []int64 // what enough members request together
+
+	node, domain []supply
+	available    []int64 // on the node in turn
+}
+
+// A countedKind is members that are alike, and the places found for them in the domain so far.
+type countedKind struct {
+	members  []int
+	required int
+	amounts  []int64
+	beyond   []demand
+	places   int64
+}
+
+// A shortage says why a domain cannot take the gang.
+type shortage struct {
+	member int   // one that lacks a place
+	places int64 // for members, at most
+	reason string
+}
+
+func (q *gangQuery) newGangSums() *gangSums {
+	e, everybody := q.cluster.engine, &Pod{Requests: Resources{}}
+	kinds := listByFirst(q.sorted.alike)
+	for _, kind := range kinds {
+		for name, amount := range q.gang.Members[kind[0]].Requests {
+			everybody.Requests[name] = max(everybody.Requests[name], amount)
+		}
+	}
+	s := &gangSums{gangQuery: q, bounds: q.tenancy().newBounds(everybody, true, nil, nil), others: len(q.gang.Members)}
+	demands := s.bounds.demands
+	s.node, s.domain, s.available = make([]supply, len(demands)), make([]supply, len(demands)), make([]int64, len(demands))
+	for _, d := range demands {
+		s.least = append(s.least, q.gang.least(func(m *Pod) int64 { return e.amount(m, d.Dim) }))
+	}
+	slices.SortStableFunc(kinds, func(a, b []int) int { return len(b) - len(a) })
+	for _, members := range kinds[:min(len(kinds), mostKindsToCount)] {
+		k, m := countedKind{members: members}, q.gang.Members[members[0]]
+		k.required, _ = slices.BinarySearch(members, q.gang.Required)
+		_, k.beyond, _ = e.demandsOf(m, nil, nil)
+		for _, d := range demands {
+			k.amounts = append(k.amounts, e.amount(m, d.Dim))
+		}
+		s.kinds, s.others = append(s.kinds, k), s.others-len(members)
+	}
+	return s
+}
+
+// shortageIn returns nil if the sums of a domain may be enough.
+func (s *gangSums) shortageIn(d domain) (*shortage, error) {
+	for k := range s.kinds {
+		s.kinds[k].places = 0
+	}
+	for j := range s.domain {
+		s.domain[j].reset()
+	}
+	for i, node := range d.indices {
+		if err := s.tenancy().Err(); err != nil {
+			return nil, err
+		}
+		s.addNode(node)
+
+		// Sums only grow. Looking after 1, 2, 4 and so on nodes ends the pass early for a gang that has a plan.
+		if counted := i + 1; counted&(counted-1) == 0 && s.shortage() == nil {
+			return nil, nil
+		}
+	}
+	return s.shortage(), nil
+}
+
+// addNode adds a node's places and its supply to those of the domain, if it takes any member.
+func (s *gangSums) addNode(node int) {
+	c, b := s.cluster, s.bounds
+	b.read(node)
+	for j := range s.node {
+		s.node[j].reset()
+	}
+	s.addSupply(s.node, node)
+	for j := range s.node {
+		s.available[j] = s.most(&s.node[j])
+	}
+	useful := s.others > 0
+	for k := range s.kinds {
+		kind := &s.kinds[k]
+		places := kind.placesOn(c.nodes[node], s.available)
+		if places == 0 {
+			continue
+		}
+		// A filter that fails counts as feasible here, so that a later attempt reports the error.
+		if rejected, err := s.sorted.rejects(kind.members[0], c.nodes[node]); !rejected || err != nil {
+			kind.places, useful = kind.places+places, true
+		}
+	}
+	if useful {
+		s.addSupply(s.domain, node)
+	}
+}
+
+func (k *countedKind) placesOn(n *Node, available []int64) int64 {
+	places := int64(len(k.members))
+	for j, amount := range k.amounts {
+		if amount > 0 {
+			places = min(places, max(available[j], 0)/amount)
+		}
+	}
+	for _, d := range k.beyond {
+		places = min(places, n.Allocatable[d.name]/d.amount)
+	}
+	return places
+}
+
+// addSupply adds what is free on the node that was read last, and what its potential victims hold.
+func (s *gangSums) addSupply(supplies []supply, node int) {
+	c, b := s.cluster, s.bounds
+	var held []*Pod
+	if n := c.nodes[node]; len(c.nominated[n.Name]) > 0 && s.sameNominees() {
+		held = s.holding(s.gang.Members[0], n)
+	}
+	for j, d := range b.demands {
+		free, victims := c.engine.table.Free(node, d.Dim), int64(0)
+		for _, p := range held {
+			free = saturated(free, -c.engine.amount(p, d.Dim))
+		}
+		for i, item := range b.items {
+			amount := b.amounts[i*len(b.demands)+j]
+			victims = saturated(victims, amount)
+			if j == b.lent && item.borrower != none {
+				supplies[j].borrowed.add(item.borrower, amount)
+			}
+			if pdb := s.tightestPDB(item); pdb != nil {
+				supplies[j].protected.add(pdb, amount)
+			}
+		}
+		// An overcommitted node takes nothing from the others.
+		supplies[j].total = saturated(supplies[j].total, max(saturated(free, victims), 0))
+	}
+}
+
+// tightestPDB returns the respected PDB over an item that allows the fewest evictions, nil if there is none.
+func (s *gangSums) tightestPDB(item boundItem) (tightest *PodDisruptionBudget) {
+	if s.Budgets != BudgetsRespected || item.pod == none {
+		return nil
+	}
+	for _, e := range s.cluster.covers.budgets(s.cluster.pods.at(item.pod).cover) {
+		if tightest == nil || e.budget.Allowed < tightest.Allowed {
+			tightest = e.budget
+		}
+	}
+	return tightest
+}
+
+// most returns how much of a supply a plan can use. A borrower's victims, all but one, free less than it is
+// over its guarantee, and a respected PDB lets only so many go.
+func (s *gangSums) most(x *supply) int64 {
+	var guaranteed, protected int64
+	for queue, h := range x.borrowed {
+		excess := s.tenancy().plan.Excess(queue, s.bounds.onlyAsked)
+		guaranteed = saturated(guaranteed, max(h.total-max(saturated(excess-1, h.largest), 0), 0))
+	}
+	for pdb, h := range x.protected {
+		if allowed := int64(max(pdb.Allowed, 0)); allowed <= h.total/h.largest {
+			protected = saturated(protected, h.total-allowed*h.largest)
+		}
+	}
+	return x.total - max(guaranteed, protected)
+}
+
+// shortage returns nil if the domain's sums so far are enough for the gang.
+func (s *gangSums) shortage() *shortage {
+	short := &shortage{member: s.kinds[0].members[0], places: int64(s.others)}
+	lacksRequired := false
+	for _, k := range slices.Backward(s.kinds) {
+		short.places += min(k.places, int64(len(k.members)))
+		if k.places < int64(len(k.members)) && !lacksRequired {
+			short.member, lacksRequired = k.members[0], k.places < int64(k.required)
+		}
+	}
+	needed := s.gang.minCount()
+	switch {
+	case lacksRequired || short.places == 0:
+		return short
+	case short.places < int64(needed):
+		short.reason = fmt.Sprintf("there is room for at most %d of the %d members that it needs", short.places, needed)
+		return short
+	}
+	for j, d := range s.bounds.demands {
+		if most := s.most(&s.domain[j]); s.least[j] > 0 && most < s.least[j] {
+			name := s.cluster.engine.names[d.Dim]
+			short.reason = fmt.Sprintf("it needs %s of %s, but at most %s is free or may be evicted",
+				formatAmount(name, s.least[j]), name, formatAmount(name, max(most, 0)))
+			return short
+		}
+	}
+	return nil
+}
+
+// A supply is how much of a resource is free or held by potential victims, and what limits those victims.
+type supply struct {
+	total     int64
+	borrowed  holdings[int] // by queue
+	protected holdings[*PodDisruptionBudget]
+}
+
+func (x *supply) reset() {
+	x.total = 0
+	clear(x.borrowed)
+	clear(x.protected)
+}
+
+// holdings are what the pods of each queue or PDB hold together, and the most that one of them holds.
+type holdings[K comparable] map[K]struct{ total, largest int64 }
+
+func (h *holdings[K]) add(key K, amount int64) {
+	if amount == 0 {
+		return
+	}
+	if *h == nil {
+		*h = make(holdings[K])
+	}
+	x := (*h)[key]
+	x.total, x.largest = saturated(x.total, amount), max(x.largest, amount)
+	(*h)[key] = x
+}

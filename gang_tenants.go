@@ -1,0 +1,145 @@
+package preemption
+
+import (
+	"slices"
+	"sync"
+
+	"example.com/preemption/internal/reclaim"
+)
+
+// What tenants add to a placement that was made without regard to queues.
+
+// withinLimits returns a plan without evictions, less the members that would break a limit.
+func (q *gangQuery) withinLimits(p *gangPlan) (*gangPlan, error) {
+	if len(q.cluster.queues.list) == 0 {
+		return p, nil
+	}
+	t := q.tenancy()
+	defer t.plan.Clear()
+	for i, m := range q.gang.Members {
+		if p.nodes[i] == nil {
+			continue
+		}
+		t.request(+1, m)
+		if b := t.plan.OverLimit(); b.Found() {
+			reason := t.describe(b)
+			p.refused(i, reason, unschedulable(reason))
+			p.exact = p.exact && len(q.sorted.byKind()) == 1
+			t.request(-1, m)
+		}
+	}
+	if q.sorted.local {
+		return p, nil
+	}
+
+	// A later member may have been feasible only beside one that is left out.
+	if _, status, _, err := q.startRuns(p.nodes, nil); err != nil || !status.Fits() {
+		return q.refusal(status), err
+	}
+	return p, nil
+}
+
+// leastQuota returns, by resource, the least that members which are enough to start use in their queue.
+func (q *gangQuery) leastQuota() []int64 {
+	resources := q.tenancy().plan.Tree().Resources()
+	least := make([]int64, len(resources))
+	for r, resource := range resources {
+		least[r] = q.gang.least(func(m *Pod) int64 { return quotaRequest(m, resource) })
+	}
+	return least
+}
+
+// surveyForAll finds whose pods are in question if all members are placed.
+func (q *gangQuery) surveyForAll() {
+	t := q.tenancy()
+	t.plan.Clear()
+	t.request(+1, q.gang.Members...)
+	t.survey()
+}
+
+// surveyForAnyNumber adds the pods that are in question for fewer members. An elastic gang that asks for more
+// than its guarantee has no claim as a whole, but it still reclaims up to the guarantee.
+func (q *gangQuery) surveyForAnyNumber() {
+	q.surveyForAll()
+	if q.gang.minCount() == len(q.gang.Members) {
+		return
+	}
+	t, fewest := q.tenancy(), q.leastQuota()
+	for r, wanted := range t.plan.Wanted {
+		fewest[r] = max(fewest[r], min(wanted, 1)) // what any member asks for may be reclaimed
+	}
+	t.plan.Clear()
+	t.plan.Request(fewest, +1)
+	t.plan.Widen(q.cluster.queues.members)
+	clear(t.pools)
+}
+
+// amongReclaimable returns the best plan of a method that asks a placer. The placer is shown as gone only
+// the pods that the gang might evict without earning a claim first. For an elastic gang that depends on how
+// many members are placed, so it is asked again for fewer if it leaves members out.
+func (c *gangChain) amongReclaimable(method func() (*gangPlan, error)) (*gangPlan, error) {
+	c.surveyForAll()
+	all, err := c.showingAsSurveyed(method)
+	if err != nil || c.gang.minCount() == len(c.gang.Members) || !slices.Contains(all.nodes, nil) {
+		return all, err
+	}
+	c.surveyForAnyNumber()
+	fewer, err := c.showingAsSurveyed(method)
+	if err != nil {
+		return nil, err
+	}
+	return c.betterOf(all, fewer), nil
+}
+
+// showingAsSurveyed calls a method while the last survey narrows the gang's potential victims.
+func (q *gangQuery) showingAsSurveyed(method func() (*gangPlan, error)) (*gangPlan, error) {
+	t := q.tenancy()
+	t.plan.Clear()
+	q.losses = sync.OnceValue(q.findLosses)
+	q.reclaimable = func(v *Victim) bool {
+		tree := t.plan.Tree()
+		queue, _ := tree.Find(v.Pods[0].Queue)
+		access := t.plan.Access(queue, tree.Governs(q.cluster.quotaOf(v.Pods...)), v.Priority < q.gang.Priority)
+		return access <= reclaim.Own || len(runningPart(v).Pods) == 0
+	}
+	defer func() { q.reclaimable = nil }()
+	return method()
+}
+
+// reclaimingAtPlacer returns the attempt that finds legal victims, the best or the first, for the
+// members on the nodes of a custom placer.
+func reclaimingAtPlacer(best bool) func(*gangChain) (finding, error) {
+	return func(c *gangChain) (finding, error) {
+		return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
+			return c.amongReclaimable(func() (*gangPlan, error) {
+				at, err := c.place(c.custom, &gangView{c.cluster, c.gangQuery, c.domain.nodes, true})
+				if err != nil {
+					return nil, err
+				}
+				return c.oneByOne(memberPlan{order: upTo(len(at)), at: at, best: best})
+			})
+		}))
+	}
+}
+
+// asUpstreamIfLegal is the attempt of kube-scheduler's method with tenants. It knows no quota, but
+// every filter and victims on any node, so a queue that changes no rule loses no plan.
+func (c *gangChain) asUpstreamIfLegal() (finding, error) {
+	p, err := c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
+		return c.amongReclaimable(func() (*gangPlan, error) {
+			p, err := c.atPlacement(nil, true)
+			if err != nil || !p.starts() {
+				return p, err
+			}
+			evictions, ok := c.tenancy().evictionsFor(p.victims)
+			if !ok {
+				return c.refusal(Status{Code: Unschedulable}), nil
+			}
+			return c.confirm(p, evictions)
+		})
+	})
+	if err != nil || !p.starts() {
+		return finding{}, err // the searches have the better reasons
+	}
+	return finding{plan: p}, nil
+}
