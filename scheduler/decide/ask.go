@@ -1,0 +1,127 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/klog/v2"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+)
+
+// decide brings the state in step and asks the library. It returns why the decision is
+// left to kube-scheduler, if it is.
+func (a *attempt) decide() (left string) {
+	if a.custom {
+		return "the dry run is a custom one"
+	}
+	if a.pod.Spec.NodeName != "" {
+		return "the pod is on a node and preempts for its resize"
+	}
+	for _, x := range a.handle.Extenders() {
+		if x.SupportsPreemption() && x.IsInterested(a.pod) {
+			return fmt.Sprintf("extender %s has a say", x.Name())
+		}
+	}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	started := time.Now()
+	if a.guard != nil {
+		a.state.objects.corrected = a.guard.budgets
+	}
+	if err := a.state.follow(a.pod.UID); err != nil {
+		klog.FromContext(a.ctx).Error(err, "The library cannot follow the scheduler's snapshot")
+		return "the state cannot be followed"
+	}
+	inStep := time.Now()
+	if err := a.ask(); err != nil {
+		klog.FromContext(a.ctx).V(2).Info("The library comes to no decision", "pod", klog.KObj(a.pod), "err", err)
+		return "the library failed"
+	}
+	a.decision.Following, a.decision.Deciding = inStep.Sub(started), time.Since(inStep)
+	a.charged = a.state.budgetLister()
+	return ""
+}
+
+// attempts bounds how often a decision is made anew because the nominations that it
+// rests on had changed.
+const attempts = 8
+
+// ask has the library decide.
+func (a *attempt) ask() error {
+	preemptor, err := a.state.convert(a.pod)
+	if err != nil {
+		return err
+	}
+	filters, rest := a.profile.filters(a.ctx, a.cycle, a.pod, a.statuses, a.state)
+	e := preemption.Evaluator{
+		Filters:  filters,
+		Statuses: rest.known(),
+		Sampling: a.options.Sampling,
+		Eligible: a.eligible(a.pod),
+		Compare:  a.compare(),
+	}
+	mayHelp := rest.mayHelp
+	if a.only != "" {
+		mayHelp = func(n *preemption.Node) bool { return n.Name == a.only }
+		e.Statuses = onlyWhere(mayHelp)
+	}
+	vetoes := a.guard.configure(&e)
+	for range attempts {
+		clear(vetoes)
+		r, err := e.Preempt(a.ctx, a.state.cluster, preemptor)
+		if err != nil {
+			return err
+		}
+		var outcome Outcome
+		var nodes []*preemption.Node // those on whose nominations the outcome rests
+		switch r.Outcome {
+		case preemption.OutcomePreempt:
+			outcome, nodes = Preempts, []*preemption.Node{r.Node}
+		case preemption.OutcomeUnhelpful:
+			outcome = Unhelpful
+			nodes = slices.Clone(a.state.cluster.Nodes())
+			nodes = slices.DeleteFunc(nodes, func(n *preemption.Node) bool { return !mayHelp(n) })
+		case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
+			outcome, a.clearing = Ineligible, r.Outcome == preemption.OutcomeWaiting
+		default:
+			return fmt.Errorf("outcome %s after the filters have refused the pod everywhere", r.Outcome)
+		}
+		if changed, err := a.state.refreshNominations(nodes); err != nil {
+			return err
+		} else if changed {
+			continue
+		}
+		d := &a.decision
+		d.Outcome, d.Nodes, d.FilterRuns = outcome, len(a.state.cluster.Nodes()), rest.runs
+		if outcome == Preempts {
+			d.Node, d.Violations = r.Node.Name, r.Violations
+			for _, v := range r.Victims {
+				for _, p := range v.Pods {
+					d.Victims = append(d.Victims, kube.PodOf(p))
+				}
+			}
+		}
+		diagnosable := a.only == "" && !a.options.CrossCheck && rest.listed && inTree.HasAll(rest.plugins...)
+		if outcome == Unhelpful && diagnosable {
+			if a.message, err = a.diagnose(preemptor, a.profile.inOrder(rest), nodes, vetoes); err != nil {
+				klog.FromContext(a.ctx).V(2).Info("kube-scheduler searches too", "pod", klog.KObj(a.pod), "reason", err)
+			}
+		}
+		return nil
+	}
+	return fmt.Errorf("nominations changed %d times", attempts)
+}
+
+// onlyWhere returns the Statuses by which evictions can help on no other nodes than these.
+func onlyWhere(mayHelp func(*preemption.Node) bool) func(*preemption.Node) (preemption.Status, bool) {
+	return func(n *preemption.Node) (preemption.Status, bool) {
+		if mayHelp(n) {
+			return preemption.Status{Code: preemption.Unschedulable}, true
+		}
+		return preemption.Status{Code: preemption.Unresolvable}, true
+	}
+}
