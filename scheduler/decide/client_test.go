@@ -31,7 +31,8 @@ func TestOnlyARequestThatHasLeftOutlastsItsRound(t *testing.T) {
 		if err := client.Pods("default").Delete(first, "first", metav1.DeleteOptions{}); err != nil {
 			t.Errorf("HTTP/2 %t: the request that was sent: %v", http2, err)
 		}
-		if err := client.Pods("default").Delete(second, "second", metav1.DeleteOptions{}); !errors.Is(err, context.Canceled) {
+		err = client.Pods("default").Delete(second, "second", metav1.DeleteOptions{})
+		if !errors.Is(err, context.Canceled) {
 			t.Errorf("HTTP/2 %t: the request that was not sent: %v, want it canceled", http2, err)
 		}
 		releaseFirst()

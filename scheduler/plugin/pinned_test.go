@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
-	"example.com/preemption/scheduler/decide"
 )
 
 // withAgent has a DaemonSet's pod on n1. It has started last, so kube-scheduler would choose it.
@@ -59,7 +58,7 @@ func TestSparePinnedInShadowMode(t *testing.T) {
 	b.plugin.MoreImportantVictim = func(x, _ victim) bool { return x.Pods()[0].GetPod().Name == "web" }
 	shadowDecisions.Reset()
 	b.wantEvicts(urgent("a"), "n1", "agent")
-	if want := "shadow_decisions_total " + string(decide.ShadowOtherVictims) + " 1"; !slices.Contains(series(t, "test"), want) {
+	if want := "shadow_decisions_total other_victims 1"; !slices.Contains(series(t, "test"), want) {
 		t.Errorf("no series %q", want)
 	}
 }

@@ -201,7 +201,8 @@ func TestNoEvictionOnANodeThatHasBeenClosed(t *testing.T) {
 				b, a, changed := newPolicyBench(t, s), urgent("a"), node("n1", 2000)
 				changed.Spec = c.spec
 				a.Spec.Tolerations = []v1.Toleration{{Key: "tolerated", Operator: v1.TolerationOpExists}}
-				b.onRemoval(func(string) error { return b.factory.Core().V1().Nodes().Informer().GetStore().Add(changed) })
+				nodes := b.factory.Core().V1().Nodes().Informer().GetStore()
+				b.onRemoval(func(string) error { return nodes.Add(changed) })
 				status := b.attempt(path, a)
 				if evicted := b.deleted(); len(evicted) != c.evicted {
 					t.Errorf("%v: evicted %v, want %d", status, evicted, c.evicted)

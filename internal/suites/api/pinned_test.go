@@ -76,7 +76,8 @@ func TestPinnedPodIsSpared(t *testing.T) {
 				nodes = []*preemption.Node{gpuNode("a", 1), gpuNode("b", 1)}
 			}
 			cluster := fixture.NewCluster(t, preemption.ClusterState{Nodes: nodes, Pods: []*preemption.Pod{agent, web}})
-			for e, want := range map[*preemption.Evaluator]string{sparingPinned(victims): c.want, {Victims: victims}: "agent"} {
+			wants := map[*preemption.Evaluator]string{sparingPinned(victims): c.want, {Victims: victims}: "agent"}
+			for e, want := range wants {
 				r := mustPreempt(t, e, cluster, podOnGPUs("new", "", 9, 1))
 				if len(r.Delete) != 1 || r.Delete[0].Name != want {
 					t.Errorf("%s, %v, %d orders: evicts %v, want %s", name, victims, len(e.Orders), r.Delete, want)
@@ -109,7 +110,8 @@ func TestFewestPinnedOnRandomClusters(t *testing.T) {
 		if err := preemptiontest.CheckResult(c, nil, preemptor, result, settings); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		e.Orders = slices.DeleteFunc(e.Orders, func(o preemption.Order) bool { return o.Name == preemption.FewestPinned.Name })
+		isPinned := func(o preemption.Order) bool { return o.Name == preemption.FewestPinned.Name }
+		e.Orders = slices.DeleteFunc(e.Orders, isPinned)
 		if !slices.Equal(result.Delete, mustPreempt(t, e, c, preemptor).Delete) {
 			changed++
 		}

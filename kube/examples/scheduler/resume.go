@@ -12,7 +12,8 @@ import (
 //
 // It calls decide while the nominations are lifted, with an evaluator that keeps to the nominated nodes.
 // If that decision has pods to delete, they are the rest.
-func (s *scheduler) resume(c *preemption.Cluster, pods []*preemption.Pod, decide func(*preemption.Evaluator) error) error {
+func (s *scheduler) resume(c *preemption.Cluster, pods []*preemption.Pod,
+	decide func(*preemption.Evaluator) error) error {
 	nominees := nominationsOf(c, pods)
 	own := preemption.NodeFilter("Nominated", func(_ *preemption.Pod, node *preemption.Node) preemption.Status {
 		if slices.ContainsFunc(nominees, func(a preemption.Assignment) bool { return a.Node == node }) {
@@ -59,5 +60,6 @@ func terminatingFirst(a, b *preemption.Victim) int {
 }
 
 func terminating(v *preemption.Victim) bool {
-	return !slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return p.Termination == preemption.NotTerminating })
+	running := func(p *preemption.Pod) bool { return p.Termination == preemption.NotTerminating }
+	return !slices.ContainsFunc(v.Pods, running)
 }

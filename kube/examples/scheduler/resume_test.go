@@ -30,7 +30,7 @@ func TestPreemptionThatWasCutOffIsResumed(t *testing.T) {
 				t.Errorf("%s cpus, labels %v: victims %s, want %s", cpus, urgent.Labels, got, want)
 			}
 			if p := s.planFor(t, "urgent"); p.outcome != preemption.OutcomeWaiting {
-				t.Errorf("%s cpus, labels %v: then %s with victims %v, want it to wait", cpus, urgent.Labels, p.outcome, p.victims)
+				t.Errorf("%s cpus, labels %v: then %s, want it to wait", cpus, urgent.Labels, p.outcome)
 			}
 		}
 	}

@@ -362,7 +362,7 @@ func TestPodThatThePDBWasChargedForCostsNoMore(t *testing.T) {
 			t.Errorf("charged %v after its creation: %d violations, want %d", charged.Sub(created), got, want)
 		}
 		if got := violations(2, 2); got != 1 {
-			t.Errorf("charged %v after its creation: %d violations although the PDB needs the pod", charged.Sub(created), got)
+			t.Errorf("charged %v after its creation: %d violations of a PDB that needs it", charged.Sub(created), got)
 		}
 	}
 }

@@ -13,10 +13,10 @@ profiles:
   pluginConfig: [{name: Preemption, args: {`+args+`}}]
 `)
 	}
-	oneNode := nodeDoc("a1") + podDoc("api-1", "Deployment", "a1", 1, 2, "") + podDoc("logs-1", "DaemonSet", "a1", 1, 2, "") +
-		podDoc("p", "Deployment", "", 100, 2, "")
-	twoNodes := emptyNodes + podDoc("logs-1", "DaemonSet", "a1", 1, 4, "") + podDoc("api-1", "Deployment", "b1", 1, 4, "") +
-		podDoc("p", "Deployment", "", 100, 4, "")
+	oneNode := nodeDoc("a1") + podDoc("api-1", "Deployment", "a1", 1, 2, "") +
+		podDoc("logs-1", "DaemonSet", "a1", 1, 2, "") + podDoc("p", "Deployment", "", 100, 2, "")
+	twoNodes := emptyNodes + podDoc("logs-1", "DaemonSet", "a1", 1, 4, "") +
+		podDoc("api-1", "Deployment", "b1", 1, 4, "") + podDoc("p", "Deployment", "", 100, 4, "")
 	runCases(t, []commandCase{
 		{"one node by default", oneNode, "", "explain p" + config(""), 0, "^pod/logs-1\n"},
 		{"one node", oneNode, "", "explain p" + config("sparePinned: true"), 0, "^pod/api-1\n"},
