@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -43,6 +44,12 @@ func (p *Plane) Run(t testing.TB, program string, args ...string) *Process {
 // Stop kills the program, if it still runs, and waits for it to exit.
 func (p *Process) Stop() {
 	_ = p.cmd.Process.Kill() // It fails only if the program has exited.
+	<-p.exited
+}
+
+// Terminate sends the program SIGTERM, and waits for it to exit.
+func (p *Process) Terminate() {
+	_ = p.cmd.Process.Signal(syscall.SIGTERM) // It fails only if the program has exited.
 	<-p.exited
 }
 

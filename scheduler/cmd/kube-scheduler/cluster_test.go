@@ -103,16 +103,22 @@ func (c *cluster) in(t *testing.T) *cluster {
 	parent := c.t
 	c.t = t
 	t.Cleanup(func() {
-		ctx, all := context.Background(), metav1.ListOptions{}
-		now := metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))}
-		c.onDelete.Store(nil)
-		c.check(c.client.PolicyV1().PodDisruptionBudgets(namespace).DeleteCollection(ctx, now, all))
-		c.check(c.client.CoreV1().Pods(namespace).DeleteCollection(ctx, now, all))
-		c.check(c.client.CoreV1().Nodes().DeleteCollection(ctx, now, all))
-		c.check(c.client.CoordinationV1().Leases("kube-system").DeleteCollection(ctx, now, metav1.ListOptions{FieldSelector: "metadata.name=" + schedulerName}))
+		c.empty()
 		c.t = parent
 	})
 	return c
+}
+
+// empty removes what a test has added.
+func (c *cluster) empty() {
+	ctx, all := context.Background(), metav1.ListOptions{}
+	now := metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))}
+	c.onDelete.Store(nil)
+	c.check(c.client.PolicyV1().PodDisruptionBudgets(namespace).DeleteCollection(ctx, now, all))
+	c.check(c.client.CoreV1().Pods(namespace).DeleteCollection(ctx, now, all))
+	c.check(c.client.CoreV1().Nodes().DeleteCollection(ctx, now, all))
+	lease := metav1.ListOptions{FieldSelector: "metadata.name=" + schedulerName}
+	c.check(c.client.CoordinationV1().Leases("kube-system").DeleteCollection(ctx, now, lease))
 }
 
 func (c *cluster) check(err error) {

@@ -139,20 +139,51 @@ func TestEvictions(t *testing.T) {
 	t.Run("the deadline", func(t *testing.T) {
 		c.in(t)
 		twoOfWeb("hanging")
-		var asked atomic.Bool
-		c.onDelete.Store(new(func(http.ResponseWriter, string, func(http.ResponseWriter)) {
-			asked.Store(true)
-			<-t.Context().Done()
-		}))
+		c.onDelete.Store(new(func(http.ResponseWriter, string, func(http.ResponseWriter)) { <-t.Context().Done() }))
 		c.pod(large)
 		scheduler := c.start("", config)
-		c.await("an eviction", asked.Load)
+		c.await("the log to name the deadline", func() bool { return strings.Contains(scheduler.Output(), deadline) })
 		c.node("new", 2)
 		c.awaitRunning("urgent", 1)
 		c.wantRunning("batch", 1)
-		if !strings.Contains(scheduler.Output(), deadline) {
-			t.Error("the log does not name the deadline")
-		}
+	})
+
+	// The first eviction is answered only when the preemptor runs on the new node.
+	t.Run("a node is added during the evictions", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("early")
+		var asked atomic.Bool
+		placed := make(chan struct{})
+		c.before(func() error {
+			asked.Store(true)
+			select {
+			case <-placed:
+			case <-t.Context().Done():
+			}
+			return nil
+		})
+		c.pod(large)
+		c.start("", config)
+		c.await("an eviction", asked.Load)
+		c.node("new", 2)
+		c.awaitRunning("urgent", 1)
+		close(placed)
+		c.awaitPreempted("early-victim")
+		c.wantRunning("batch", 1)
+	})
+
+	t.Run("an unready victim is labelled", func(t *testing.T) {
+		c.in(t)
+		twoOfWeb("unready")
+		c.Kubectl(t, "", "patch", "pod", "unready-victim", "--subresource=status", "-p",
+			`{"status": {"conditions": [{"type": "Ready", "status": "False"}]}}`)
+		c.before(func() error { return c.label("unready-victim", `{"example.com/never-evict": "true"}`) })
+		c.pod(large)
+		c.start("", config)
+		c.awaitHeld("urgent", "1 Victims are protected by neverEvict")
+		c.wantRunning("unready-victim", 1)
+		c.check(c.label("unready-victim", `{"example.com/never-evict": null}`))
+		c.awaitPreempted("unready-victim")
 	})
 
 	t.Run("admission denies an eviction", func(t *testing.T) {

@@ -37,21 +37,26 @@ const (
 	keepLabel    = "example.com/never-evict"
 )
 
-// TestSoak has preemptors come and go among drains, labels, a restart, and evictions that fail, hang
-// or are denied. No protected pod may be evicted. Once the faults stop, every preemptor that could run
-// has to, and without the protections the gauges have to return to zero. SOAK_SEED chooses another run.
+// TestSoak has preemptors come and go among drains, labels, a crash, SIGTERM, and evictions that fail,
+// hang, are throttled or are denied. No protected pod may be evicted. Once the faults stop, every
+// preemptor that could run has to, and without the protections the gauges have to return to zero.
+// Before all that, a siege checks that no evictions are wasted. SOAK_SEED chooses another run.
 func TestSoak(t *testing.T) {
 	seed, err := strconv.Atoi(cmp.Or(os.Getenv("SOAK_SEED"), "1"))
 	if err != nil {
 		t.Fatalf("SOAK_SEED: %v", err)
 	}
 	s := newSoak(t, seed)
-	s.restart()
+	s.siege()
+	s.populate()
+	s.restart((*controlplane.Process).Stop)
 	for step := range soakSteps {
-		if step == soakSteps/2 {
-			s.restart()
-		}
-		if step == soakSteps-4 { // so that the last faults leave something to recover from
+		switch step {
+		case soakSteps / 3:
+			s.restart((*controlplane.Process).Stop)
+		case 2 * soakSteps / 3:
+			s.restart((*controlplane.Process).Terminate)
+		case soakSteps - 4: // so that the last faults leave something to recover from
 			s.burst()
 		}
 		s.disturb(step)
@@ -96,6 +101,11 @@ func newSoak(t *testing.T, seed int) *soak {
 	s := &soak{cluster: startCluster(t), plan: newBurst(seed), denied: map[string]bool{},
 		random: rand.New(rand.NewPCG(uint64(seed), 1)), answers: rand.New(rand.NewPCG(uint64(seed), 2))}
 	s.StartControllers(t, "disruption")
+	return s
+}
+
+// populate fills the cluster with the seed's nodes, pods and PDBs.
+func (s *soak) populate() {
 	// The Eviction API serves no pod under two PDBs, and only that API is safe beside a drain.
 	s.plan.pdbs = slices.DeleteFunc(s.plan.pdbs, func(pdb burstPDB) bool { return pdb.key != "app" })
 	for _, node := range s.plan.nodes {
@@ -109,7 +119,6 @@ func newSoak(t *testing.T, seed int) *soak {
 		s.pdb(pdb.value, map[string]string{pdb.key: pdb.value}, pdb.healthy, pdb.minAvailable)
 	}
 	s.onDelete.Store(new(s.answer))
-	return s
 }
 
 func (s *soak) locked(do func()) {
@@ -118,10 +127,10 @@ func (s *soak) locked(do func()) {
 	do()
 }
 
-// restart kills the scheduler, if there is one, and waits for the next.
-func (s *soak) restart() {
+// restart ends the scheduler, if there is one, and waits for the next.
+func (s *soak) restart(end func(*controlplane.Process)) {
 	if s.scheduler != nil {
-		s.scheduler.Stop()
+		end(s.scheduler)
 	}
 	// Only the best set is sure to be found wherever the judge finds one.
 	config := sample(s.t, append(slices.Clone(respected), "victims: Reprieve", "victims: Best",
@@ -208,7 +217,7 @@ func (s *soak) kubelet() []v1.Pod {
 
 // answer handles one of the scheduler's deletions or evictions.
 func (s *soak) answer(w http.ResponseWriter, pod string, forward func(http.ResponseWriter)) {
-	const faults = 5
+	const faults = 7
 	fault, denied := faults, false
 	s.locked(func() {
 		if !s.calm {
@@ -222,10 +231,9 @@ func (s *soak) answer(w http.ResponseWriter, pod string, forward func(http.Respo
 	case denied:
 		http.Error(w, `admission webhook "soak" denied the request`, http.StatusForbidden)
 	case fault == 0:
-		http.Error(w, "injected", http.StatusInternalServerError)
+		failAsWebhook(w)
 	case fault == 1:
-		w.Header().Set("Retry-After", "10")
-		http.Error(w, "injected", http.StatusTooManyRequests)
+		throttle(w, "10")
 	case fault == 2: // the answer is lost
 		s.judge(pod, func() { forward(httptest.NewRecorder()) })
 		http.Error(w, "injected", http.StatusInternalServerError)
@@ -235,6 +243,11 @@ func (s *soak) answer(w http.ResponseWriter, pod string, forward func(http.Respo
 	case fault == 4: // the label overtakes the request
 		s.locked(func() { _ = s.label(pod, `{"`+keepLabel+`": "true"}`) }) // the pod may be gone
 		s.judge(pod, func() { forward(w) })
+	case fault == 5:
+		throttle(w, "1")
+	case fault == 6: // the request is cut off
+		s.judge(pod, func() { s.chargeOnly(pod, forward) })
+		http.Error(w, "injected", http.StatusInternalServerError)
 	default:
 		s.judge(pod, func() { forward(w) })
 	}
