@@ -3,6 +3,7 @@ package preemption
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"example.com/preemption/internal/reclaim"
 )
@@ -96,10 +97,28 @@ func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
 	if err != nil {
 		return finding{}, err
 	}
-	if reason != "" {
-		status = unschedulable(status.Message() + "; " + reason)
+	text := status.Message()
+	for _, more := range []string{t.missingClaim(), reason} {
+		if !strings.Contains(text, more) {
+			text += "; " + more
+		}
 	}
-	return finding{c.refusal(status), provedBest}, t.Err()
+	return finding{c.refusal(unschedulable(text)), provedBest}, t.Err()
+}
+
+// missingClaim says why the members cannot reclaim from the first queue that has borrowed, if they cannot. The
+// first nodes may run no pod of such a queue.
+func (t *tenancy) missingClaim() string {
+	const governed, lower = true, true // the victim that is the easiest to claim
+	for q, pods := range t.cluster.queues.members {
+		if pods == 0 || t.frozen || !t.plan.Reclaims(q) || t.plan.Access(q, governed, lower) == reclaim.Reclaimable {
+			continue
+		}
+		if b := t.plan.WhyBarred(q, governed, lower); b.Rule == reclaim.Claim {
+			return t.describe(b)
+		}
+	}
+	return ""
 }
 
 // gangSums adds up what the nodes of a domain could offer a gang. Amounts are by the demands of the bounds.
