@@ -88,7 +88,7 @@ var (
 	fullSearch  = gangAttempt{"the search over sets", searchingSets(bestSetSteps), always}
 
 	firstByMember = gangAttempt{"first victims, member by member", placingOneByOne(false), membersLeftUncounted}
-	bestByMember  = gangAttempt{"best victims, member by member", placingOneByOne(true), uncountedOrAlone}
+	bestByMember  = gangAttempt{"best victims, member by member", placingOneByOne(true), worthByMember}
 	roleByRole    = gangAttempt{"role by role", (*gangChain).roleByRole, always}
 	firstAtPlacer = gangAttempt{"first victims on the placer's nodes", reclaimingAtPlacer(false), always}
 	bestAtPlacer  = gangAttempt{"best victims on the placer's nodes", reclaimingAtPlacer(true), always}
@@ -108,7 +108,14 @@ func membersDiffer(c *gangChain) bool { return !c.sorted.local || len(c.sorted.b
 func uncounted(c *gangChain) bool            { return !c.counted || !c.starts() }
 func membersLeftUncounted(c *gangChain) bool { return membersLeft(c) && uncounted(c) }
 
-// uncountedOrAlone also holds for a gang of one, because there this attempt proves its plan the best.
-func uncountedOrAlone(c *gangChain) bool {
-	return uncounted(c) || c.tenants && len(c.gang.Members) == 1
+// mostTestsToImprove bounds members × nodes where that attempt can only make a full plan cheaper. It does so for
+// a few small gangs of several roles, and would take a large gang many times as long as the search.
+const mostTestsToImprove = 10_000
+
+// worthByMember always holds for a gang of one with tenants, because there the attempt proves its plan the best.
+func worthByMember(c *gangChain) bool {
+	if c.tenants && len(c.gang.Members) == 1 {
+		return true
+	}
+	return uncounted(c) && (membersLeft(c) || len(c.gang.Members)*len(c.cluster.nodes) <= mostTestsToImprove)
 }

@@ -131,7 +131,8 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	p.given = way.at != nil
 	// For one member the search sees every plan, unless victims on other nodes could make room.
 	complete := len(way.order) == 1 && way.at == nil && !way.steered
-	failed := none // the member before, if it found no node
+	failed := none           // the member before, if it found no node
+	var minimum *partialPlan // the first plan with which the gang starts
 	for _, i := range way.order {
 		nodes := q.domain.indices
 		switch {
@@ -154,6 +155,9 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 		if step.node != nil {
 			p.nodes[i], failed = step.node, none
 			t.plan.Reset(step.evictions)
+			if minimum == nil && p.starts() {
+				minimum = &partialPlan{nodes: slices.Clone(p.nodes), evictions: step.evictions}
+			}
 			continue
 		}
 		q.cutShort = q.cutShort || step.cut || t.gaveUp()
@@ -176,7 +180,18 @@ func (q *gangQuery) oneByOne(way memberPlan) (*gangPlan, error) {
 	// Each member was cheapest for itself. Together they may spare victims of earlier ones.
 	evictions := slices.Clone(t.plan.Evictions)
 	t.plan.Clear()
-	return q.confirm(p, evictions)
+	confirmed, err := q.confirm(p, evictions)
+	if err != nil || confirmed.starts() || slices.Equal(minimum.nodes, p.nodes) {
+		return confirmed, err
+	}
+
+	// An optional member's victims have spoiled an earlier member's place, or Accept refuses so many.
+	for i, n := range minimum.nodes {
+		if n == nil && p.nodes[i] != nil {
+			p.refused(i, confirmed.status.Message(), confirmed.status)
+		}
+	}
+	return q.confirm(p, minimum.evictions)
 }
 
 // seesOneNode reports whether no filter can notice a victim on another node than the one that it is asked about.

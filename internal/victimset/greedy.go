@@ -209,55 +209,6 @@ func (s *Search) reprieve(noise float64) {
 	}
 }
 
-// placeOther puts another member on the one of some nodes where it adds the least deficit, and then
-// the least price.
-func (s *Search) placeOther(member int, nodes []int32, noise float64) {
-	m, start := s.request.Others[member], 0
-	if noise > 0 {
-		start = s.random.IntN(len(nodes))
-	}
-	var victims []int32
-	best, bestDeficit, bestPrice, deficit := int32(nowhere), int64(0), 0.0, s.deficit()
-	try := func(node int32, keptSlots int) {
-		for d, amount := range m.Request {
-			s.need[d] = 0
-			if amount > 0 {
-				s.need[d] = amount + int64(keptSlots)*s.problem.Worker[d]
-			}
-		}
-		before := len(s.victims)
-		defer s.undo(before)
-		price, enough := s.makeRoom(node, s.need, s.need, noise)
-		if !enough {
-			return
-		}
-		s.put(member, node)
-		after := max(s.deficit(), deficit)
-		if best == nowhere || after < bestDeficit || after == bestDeficit && price < bestPrice {
-			best, bestDeficit, bestPrice = node, after, price
-			victims = slices.Clone(s.victims[before:])
-		}
-		s.put(member, nowhere)
-	}
-	for i := range nodes {
-		node := nodes[(start+i)%len(nodes)]
-		if !m.Allowed(node) {
-			continue
-		}
-		try(node, 0)
-		if s.slots[node] > 0 {
-			try(node, s.slots[node])
-		}
-		if best != nowhere && bestDeficit == deficit && bestPrice == 0 {
-			break // nothing is better
-		}
-	}
-	for _, unit := range victims {
-		s.take(unit)
-	}
-	s.put(member, best)
-}
-
 // complete makes a plan of the victims so far, if it can. Other members mostly fit into what the
 // workers leave, so they come last; with noise sometimes first, in case they are the harder ones.
 func (s *Search) complete(candidates []move, nodes []int32, noise float64) attempt {
@@ -265,11 +216,7 @@ func (s *Search) complete(candidates []move, nodes []int32, noise float64) attem
 		s.fill(candidates, noise)
 		s.reprieve(noise)
 	}
-	for member, node := range s.others {
-		if node == nowhere {
-			s.placeOther(member, nodes, noise)
-		}
-	}
+	s.placeOthers(nodes, noise)
 	s.fill(candidates, noise)
 	s.reprieve(noise)
 	return s.save()

@@ -37,11 +37,11 @@ func TestGangsAgainstGangs(t *testing.T) {
 	all := slices.DeleteFunc(gpuCases(t), func(x *cases.Case) bool { return len(x.Preemptor.Members) == 1 })
 	best := preemption.BestPlacement{}
 	judge(t, all, 29, []way{
-		{"best", best, nil, count{21, 21, 0}, count{616, 615, 0}},
+		{"best", best, nil, count{21, 21, 0}, count{616, 616, 0}},
 		{"default with queues", nil, func(x *cases.Case, _ *preemption.Gang) bool { return len(x.Queues) > 0 },
 			count{15, 15, 0}, count{448, 447, 0}},
-		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{205, 204, 0}},
-		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{616, 614, 0}},
+		{"rack as affinity", best, rackAsAffinity, count{13, 13, 0}, count{205, 205, 0}},
+		{"GPUs as cost", best, gpusAsCost, count{21, 21, 0}, count{616, 615, 0}},
 	})
 }
 

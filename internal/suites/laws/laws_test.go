@@ -27,10 +27,11 @@ var (
 // that ends early where the reprieve refuses, and twice an Accept that takes victims but not a part of them.
 var rareSeeds = []int{2264, 7768, 6665, 8019}
 
-// planners are the default one, the best one, and one with a custom placer.
+// planners are the default one, the best one, and each of these with a custom placer.
 var planners = []preemption.Planner{
 	nil, preemption.BestPlacement{},
 	preemption.GivenPlacement{Placer: preemption.FirstNode(preemption.DefaultFilters()...)},
+	preemption.BestPlacement{Placer: preemption.FirstNode(preemption.DefaultFilters()...)},
 }
 
 // A trial is one question under test.
@@ -58,6 +59,9 @@ func forClusters(t *testing.T, law func(x *trial), cases ...string) {
 		law(x)
 	}
 	t.Logf("%d clusters: %v", *clusters, seen)
+	if seen[excused]*100 > seen[compared] {
+		t.Errorf("a search that was cut short excuses more than one case in a hundred: %v", seen)
+	}
 	for _, name := range cases {
 		if seen[name] < max(*clusters/60, 1) {
 			t.Errorf("too few cases of %q: %v", name, seen)
@@ -142,23 +146,56 @@ func hasPlan(o preemption.Outcome) bool {
 	return o == preemption.OutcomePreempt || o == preemption.OutcomeFits
 }
 
-// refuses reports whether a result is unhelpful without saying that a search was cut short. Vetoes
-// count as that only if Accept refuses a part of the victims that are known to do.
-func (x *trial) refuses(o preemption.Outcome, reason string, known []*preemption.Victim) bool {
-	if o != preemption.OutcomeUnhelpful {
+// What [trial.loses] counts.
+const compared, excused = "compared", "cut short"
+
+// An answer is what the laws compare of a decision for a pod or a gang.
+type answer struct {
+	placed   int
+	cutShort bool
+	reason   string
+	victims  []*preemption.Victim
+}
+
+func ofPod(r *preemption.Result) answer {
+	a := answer{cutShort: r.CutShort, reason: r.Reason, victims: r.Victims}
+	if r.Outcome != preemption.OutcomeUnhelpful {
+		a.placed = 1
+	}
+	return a
+}
+
+func ofGang(r *preemption.GangResult) answer {
+	a := answer{cutShort: r.CutShort, reason: r.Reason, victims: r.Victims}
+	for _, assignment := range r.Assignments {
+		if assignment.Node != nil || r.Outcome == preemption.OutcomeWaiting {
+			a.placed++
+		}
+	}
+	return a
+}
+
+// loses reports whether an answer places fewer members than a known one, without saying that its search was
+// cut short. Vetoes count as that only if Accept refuses a part of the victims that are known to do.
+func (x *trial) loses(got, known answer) bool {
+	if got.cutShort != strings.Contains(got.reason, "cut short") {
+		x.Errorf("CutShort is %t, but the reason is: %s", got.cutShort, got.reason)
+	}
+	x.seen[compared]++
+	if got.placed >= known.placed {
 		return false
 	}
 	vetoedAlone := func(v *preemption.Victim) bool {
 		return !x.Evaluator.Accept(x.Pod, v.Nodes[0], []*preemption.Victim{v}).Fits()
 	}
-	cutShort := strings.Contains(reason, "cut short")
-	if strings.Contains(reason, "Accept refused") {
-		cutShort = slices.ContainsFunc(known, vetoedAlone)
+	if !got.cutShort || strings.Contains(got.reason, "Accept refused") && !slices.ContainsFunc(known.victims, vetoedAlone) {
+		return true
 	}
-	if cutShort {
-		x.seen["cut short"]++
+	if !slices.Contains(rareSeeds, x.seed) { // these were chosen for being cut short
+		x.seen[excused]++
+		x.Logf("seed %d: %s", x.seed, got.reason)
 	}
-	return !cutShort
+	return false
 }
 
 // Law 1: a fresh decision passes preemptiontest and commits. Unless it is kube-scheduler's answer or an
@@ -185,7 +222,7 @@ func TestDecisionsAreLegal(t *testing.T) {
 	}, "pod preempt", "pod unhelpful", "gang preempt", "gang unhelpful", "gang fits")
 }
 
-// Law 2: idle pods on another node lose no plan. Nor does an unused queue without a guarantee, in a
+// Law 2: idle pods on another node cost no member its place. Nor does an unused queue without a guarantee, in a
 // cluster whose custom groups have switched on the rules for nominees and own groups already.
 func TestWhatIsIdleLosesNoPlan(t *testing.T) {
 	forClusters(t, func(x *trial) {
@@ -204,7 +241,7 @@ func TestWhatIsIdleLosesNoPlan(t *testing.T) {
 		changed := fixture.NewCluster(x.T, s)
 		if r := x.preempt(x.cluster); !x.trusts() && hasPlan(r.Outcome) && x.fitsLater(r) {
 			x.seen["pod"]++
-			if again := x.preempt(changed); x.refuses(again.Outcome, again.Reason, r.Victims) {
+			if again := x.preempt(changed); x.loses(ofPod(again), ofPod(r)) {
 				x.Errorf("the pod loses %s", world.Decision(r, nil))
 			}
 		}
@@ -212,8 +249,8 @@ func TestWhatIsIdleLosesNoPlan(t *testing.T) {
 			r := x.plan(x.cluster, x.Gang, planner)
 			if legal, _ := x.checkGang(r, planner); legal && hasPlan(r.Outcome) {
 				x.seen["gang"]++
-				if again := x.plan(changed, x.Gang, planner); x.refuses(again.Outcome, again.Reason, r.Victims) {
-					x.Errorf("%T loses\n%s\nfor: %s", planner, r.Explain(), again.Reason)
+				if again := x.plan(changed, x.Gang, planner); x.loses(ofGang(again), ofGang(r)) {
+					x.Errorf("%T loses\n%s\nfor\n%s", planner, r.Explain(), again.Explain())
 				}
 			}
 		}
@@ -225,8 +262,8 @@ func gangOfOne(p *preemption.Pod) *preemption.Gang {
 }
 
 // Law 3: with tenants or VictimsBest, and filters that look at one node, a pod finds a plan if a gang of
-// one does. Without tenants a pod keeps two of kube-scheduler's rules that a gang does not: a veto
-// rules its node out, and a PDB protects terminating pods too.
+// one does, and so does that gang with optional members. Without tenants a pod keeps two of kube-scheduler's
+// rules that a gang does not: a veto rules its node out, and a PDB protects terminating pods too.
 func TestPodFindsWhatAGangOfOneDoes(t *testing.T) {
 	forClusters(t, func(x *trial) {
 		e := &x.Evaluator
@@ -245,8 +282,17 @@ func TestPodFindsWhatAGangOfOneDoes(t *testing.T) {
 			return
 		}
 		x.seen["plan"]++
-		if r := x.preempt(c); x.refuses(r.Outcome, r.Reason, gang.Victims) {
+		if r := x.preempt(c); x.loses(ofPod(r), ofGang(gang)) {
 			x.Errorf("the pod finds nothing, but\n%s", gang.Explain())
+		}
+		elastic := gangOfOne(x.Pod)
+		for i := range 2 {
+			optional := x.Pod.Clone()
+			optional.Name, optional.UID, optional.NominatedNode = fmt.Sprint("optional", i), fmt.Sprint("optional", i), ""
+			elastic.Members, elastic.MinCount = append(elastic.Members, optional), 1
+		}
+		if r := x.plan(c, elastic, preemption.BestPlacement{}); x.loses(ofGang(r), ofGang(gang)) {
+			x.Errorf("with optional members:\n%s\nbut alone:\n%s", r.Explain(), gang.Explain())
 		}
 	}, "plan")
 }

@@ -141,6 +141,7 @@ func TestGangs(t *testing.T) {
 				placer := preemption.FirstNode(preemption.DefaultFilters()...)
 				for i, planner := range []preemption.Planner{
 					preemption.BestPlacement{}, nil, preemption.GivenPlacement{Placer: placer},
+					preemption.BestPlacement{Placer: placer},
 				} {
 					r, err := e.PreemptGroup(fixture.Strict(t), c, g, planner)
 					if err != nil {
