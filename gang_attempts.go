@@ -62,7 +62,7 @@ func (c *gangChain) bestWithTenants() []gangAttempt {
 		allPlans, fullSearch, bestByMember,
 	}
 	if c.custom != nil {
-		return append(list, firstAtPlacer, bestAtPlacer)
+		return append(list, firstAtPlacer)
 	}
 	return list
 }
@@ -90,8 +90,7 @@ var (
 	firstByMember = gangAttempt{"first victims, member by member", placingOneByOne(false), membersLeftUncounted}
 	bestByMember  = gangAttempt{"best victims, member by member", placingOneByOne(true), worthByMember}
 	roleByRole    = gangAttempt{"role by role", (*gangChain).roleByRole, always}
-	firstAtPlacer = gangAttempt{"first victims on the placer's nodes", reclaimingAtPlacer(false), always}
-	bestAtPlacer  = gangAttempt{"best victims on the placer's nodes", reclaimingAtPlacer(true), always}
+	firstAtPlacer = gangAttempt{"first victims on the placer's nodes", (*gangChain).reclaimAtPlacer, always}
 )
 
 func always(*gangChain) bool        { return true }

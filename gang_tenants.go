@@ -106,20 +106,17 @@ func (q *gangQuery) showingAsSurveyed(method func() (*gangPlan, error)) (*gangPl
 	return method()
 }
 
-// reclaimingAtPlacer returns the attempt that finds legal victims, the best or the first, for the
-// members on the nodes of a custom placer.
-func reclaimingAtPlacer(best bool) func(*gangChain) (finding, error) {
-	return func(c *gangChain) (finding, error) {
-		return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
-			return c.amongReclaimable(func() (*gangPlan, error) {
-				at, err := c.place(c.custom, &gangView{c.cluster, c.gangQuery, c.domain.nodes, true})
-				if err != nil {
-					return nil, err
-				}
-				return c.oneByOne(memberPlan{order: upTo(len(at)), at: at, best: best})
-			})
-		}))
-	}
+// reclaimAtPlacer is the attempt that finds legal victims for the members on the nodes of a custom placer.
+func (c *gangChain) reclaimAtPlacer() (finding, error) {
+	return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) {
+		return c.amongReclaimable(func() (*gangPlan, error) {
+			at, err := c.place(c.custom, &gangView{c.cluster, c.gangQuery, c.domain.nodes, true})
+			if err != nil {
+				return nil, err
+			}
+			return c.oneByOne(memberPlan{order: upTo(len(at)), at: at})
+		})
+	}))
 }
 
 // asUpstreamIfLegal is the attempt of kube-scheduler's method with tenants. It knows no quota, but
