@@ -125,7 +125,9 @@ func TestGangGetsTheBestRack(t *testing.T) {
 // A bound that is lost changes no answer, only how many of 1,000 nodes are searched.
 func TestTenantBoundsPrune(t *testing.T) {
 	t.Parallel()
-	for _, queue := range []string{lender, "leaf-0", "leaf-2"} {
+	// leaf-2 uses exactly its guarantee. It can reclaim by also evicting a pod of its own on any node, and the
+	// bounds do not add these two costs up.
+	for queue, most := range map[string]int{lender: 180, "leaf-0": 180, "leaf-2": 240} {
 		for _, limited := range []bool{false, true} {
 			c, searched := gpuCluster(t, tenantState(1000, 0.3)), 0
 			if q := *c.Queues()[c.queueIndex(queue)]; limited {
@@ -145,8 +147,8 @@ func TestTenantBoundsPrune(t *testing.T) {
 					t.Fatalf("%s, limited %t: %+v, %v", queue, limited, r, err)
 				}
 			}
-			if searched > 180 {
-				t.Errorf("%s, limited %t: %d nodes searched for three pods, want at most 180", queue, limited, searched)
+			if searched > most {
+				t.Errorf("%s, limited %t: %d nodes searched for three pods, want at most %d", queue, limited, searched, most)
 			}
 		}
 	}
