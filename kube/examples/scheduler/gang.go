@@ -108,7 +108,7 @@ func giveUpNodes(c *preemption.Cluster, members []*preemption.Pod, why string) (
 }
 
 func commitGang(c *preemption.Cluster, r *preemption.GangResult, why string) (plan, error) {
-	p := plan{outcome: r.Outcome, victims: r.Delete, released: r.ClearNominations, why: why}
+	p := plan{outcome: r.Outcome, ready: r.Ready, victims: r.Delete, released: r.ClearNominations, why: why}
 	for _, a := range r.Assignments {
 		if a.Node != nil {
 			p.assignments = append(p.assignments, a)

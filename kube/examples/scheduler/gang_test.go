@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption/internal/testkit/controlplane"
 	"example.com/preemption/kube/stable"
@@ -110,7 +112,7 @@ func TestGangThatLacksAMemberGivesUpItsNodes(t *testing.T) {
 	w.add("train", 3, true, true)
 	defer w.start()()
 	controlplane.Await(t, time.Minute, "the victims to terminate", func() bool {
-		return w.count("batch", func(p v1.Pod) bool { return p.DeletionTimestamp != nil }) == 3
+		return w.count("batch", isEvicted) == 3
 	})
 	w.remove("train-2")
 	w.addLow("web", 3)
@@ -118,4 +120,60 @@ func TestGangThatLacksAMemberGivesUpItsNodes(t *testing.T) {
 	controlplane.Await(t, time.Minute, "the nominations to be cleared", func() bool {
 		return w.count("train", nominated) == 0
 	})
+}
+
+// addWithMinimum creates a pending gang of n pods that can start with fewer.
+func (w world) addWithMinimum(app string, n, minimum int) {
+	w.add(app, n, true, true)
+	patch := fmt.Appendf(nil, `{"metadata": {"labels": {%q: "%d"}}}`, gangSizeLabel, minimum)
+	for i := range n {
+		name := fmt.Sprint(app, "-", i)
+		w.check(w.api.CoreV1().Pods("default").Patch(w.t.Context(), name, types.MergePatchType, patch, metav1.PatchOptions{}))
+	}
+}
+
+func isBound(p v1.Pod) bool { return p.Spec.NodeName != "" }
+
+func isEvicted(p v1.Pod) bool { return p.DeletionTimestamp != nil }
+
+// Two of three nodes are free, and the gang needs two of its three pods. The victim stays until the end.
+func TestGangsMinimumStartsBeforeTheVictimsAreGone(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("batch", 1, false, false)
+	w.addWithMinimum("train", 3, 2)
+	var bindings atomic.Int32
+	var recovered atomic.Bool
+	w.failing(func(r *http.Request) bool {
+		if strings.HasSuffix(r.URL.Path, "/binding") {
+			return bindings.Add(1) == 2
+		}
+		return r.Method == http.MethodDelete && !recovered.Load()
+	})
+	defer w.start()()
+	controlplane.Await(t, time.Minute, "two members to be bound", func() bool { return w.count("train", isBound) == 2 })
+	recovered.Store(true)
+	controlplane.Await(t, time.Minute, "the victim to terminate", func() bool { return w.count("batch", isEvicted) == 1 })
+	if n := w.count("train", isBound); n != 2 {
+		t.Errorf("%d members are bound while the victim terminates, want 2", n)
+	}
+	w.await(map[string]int{"train": 3}, nil)
+}
+
+// One of three nodes is free, and the gang needs two of its three pods. Its victims go one by one.
+func TestGangStartsOnceItsMinimumIsFree(t *testing.T) {
+	w := newWorld(t, 3)
+	w.add("batch", 2, false, false)
+	w.addWithMinimum("train", 3, 2)
+	defer w.start()()
+	controlplane.Await(t, time.Minute, "the victims to terminate", func() bool { return w.count("batch", isEvicted) == 2 })
+	w.addLow("web", 1) // once it has been tried, the gang's cycle is over
+	controlplane.Await(t, time.Minute, "another pass", func() bool {
+		return w.count("web", func(p v1.Pod) bool { return len(p.Status.Conditions) > 0 }) == 1
+	})
+	if n := w.count("train", isBound); n != 0 {
+		t.Errorf("%d members are bound, although only one node is free", n)
+	}
+	w.remove("batch-0")
+	controlplane.Await(t, time.Minute, "two members to be bound", func() bool { return w.count("train", isBound) == 2 })
+	w.await(map[string]int{"train": 3}, map[string]int{"web": 1})
 }

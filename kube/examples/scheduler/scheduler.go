@@ -60,6 +60,7 @@ func (s *scheduler) report(err error) {
 type plan struct {
 	outcome     preemption.Outcome
 	assignments []preemption.Assignment
+	ready       []preemption.Assignment // a gang's members that can start before the victims are gone
 	victims     []*preemption.Pod
 	released    []*preemption.Pod // they lose their nominations
 	why         string            // the pods cannot be scheduled
@@ -96,6 +97,8 @@ func (s *scheduler) schedule(ctx context.Context, pods []*preemption.Pod) error 
 	case preemption.OutcomeIneligible, preemption.OutcomeUnhelpful:
 		err = s.giveUp(ctx, pods, p.why)
 	}
+	// The ready members need no victim, so they start even if an eviction has failed.
+	err = errors.Join(err, s.bindGang(ctx, p.ready))
 	// Even a pod that fits may need the quota of nominated pods.
 	return errors.Join(err, s.release(ctx, p.released))
 }
