@@ -36,6 +36,8 @@ func (r *round) dryRun(ctx context.Context, pod *v1.Pod) error {
 	return r.d.client().Pods(pod.Namespace).Delete(ctx, pod.Name, onlyDryRun(pod))
 }
 
+// onlyDryRun returns the options of a request that removes nothing. For an eviction they are in the body,
+// so admission is not told of the dry run. Hence a webhook that lets all dry runs pass is still heard.
 func onlyDryRun(pod *v1.Pod) metav1.DeleteOptions {
 	return metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}, Preconditions: &metav1.Preconditions{UID: &pod.UID}}
 }

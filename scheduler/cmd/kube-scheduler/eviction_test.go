@@ -36,6 +36,11 @@ func (c *cluster) label(pod, labels string) error {
 	return err
 }
 
+func (c *cluster) makeUnready(pod string) {
+	c.Kubectl(c.t, "", "patch", "pod", pod, "--subresource=status", "-p",
+		`{"status": {"conditions": [{"type": "Ready", "status": "False"}]}}`)
+}
+
 // awaitPreempted waits for a terminating pod with preemption's condition and event.
 func (c *cluster) awaitPreempted(name string) {
 	c.t.Helper()
@@ -45,7 +50,8 @@ func (c *cluster) awaitPreempted(name string) {
 	c.awaitEvent(name, "Preempted by pod ")
 }
 
-// deny has admission deny requests about a pod, apart from a kubelet's deletion. Try makes one.
+// deny has admission deny requests about a pod, apart from a kubelet's deletion. Try makes one. Like many
+// webhooks, it allows an eviction that it knows to be a dry run.
 func (c *cluster) deny(operation, resource, pod string, try func(dryRun metav1.DeleteOptions) error) {
 	c.Kubectl(c.t, fmt.Sprintf(`
 apiVersion: admissionregistration.k8s.io/v1
@@ -56,7 +62,9 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [%[1]s], resources: [%[2]s], resourceNames: [%[3]s]}
   validations:
-  - expression: "has(request.options.gracePeriodSeconds) && request.options.gracePeriodSeconds == 0"
+  - expression: >-
+      has(request.options.gracePeriodSeconds) && request.options.gracePeriodSeconds == 0 ||
+      request.operation == 'CREATE' && request.dryRun
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -175,8 +183,7 @@ func TestEvictions(t *testing.T) {
 	t.Run("an unready victim is labelled", func(t *testing.T) {
 		c.in(t)
 		twoOfWeb("unready")
-		c.Kubectl(t, "", "patch", "pod", "unready-victim", "--subresource=status", "-p",
-			`{"status": {"conditions": [{"type": "Ready", "status": "False"}]}}`)
+		c.makeUnready("unready-victim")
 		c.before(func() error { return c.label("unready-victim", `{"example.com/never-evict": "true"}`) })
 		c.pod(large)
 		c.start("", config)
@@ -186,21 +193,29 @@ func TestEvictions(t *testing.T) {
 		c.awaitPreempted("unready-victim")
 	})
 
-	t.Run("admission denies an eviction", func(t *testing.T) {
-		c.in(t)
-		twoOfWeb("denied")
-		c.node("other", 2)
-		c.pod(podSpec{name: "important", node: "other", priority: 30, cpu: 2})
-		c.deny("CREATE", "pods/eviction", "denied-victim", func(dryRun metav1.DeleteOptions) error {
-			return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{
-				ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "denied-victim"}, DeleteOptions: &dryRun})
+	// An unready victim would be deleted, so admission sees only the dry run of its eviction.
+	for _, state := range []string{"ready", "failing"} {
+		t.Run("admission denies the eviction of a "+state+" pod", func(t *testing.T) {
+			c.in(t)
+			twoOfWeb(state)
+			victim := state + "-victim"
+			if state == "failing" {
+				c.makeUnready(victim)
+			}
+			c.node("other", 2)
+			c.pod(podSpec{name: "important-" + state, node: "other", priority: 30, cpu: 2})
+			c.deny("CREATE", "pods/eviction", victim, func(dryRun metav1.DeleteOptions) error {
+				return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{
+					ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: victim}, DeleteOptions: &dryRun})
+			})
+			c.pod(large)
+			c.start("", config)
+			c.awaitPreempted("important-" + state)
+			c.awaitRunning("urgent", 1)
+			c.wantRunning(victim, 1)
+			c.wantRunning("batch", 1)
 		})
-		c.pod(large)
-		c.start("", config)
-		c.awaitPreempted("important")
-		c.awaitRunning("urgent", 1)
-		c.wantRunning("batch", 1)
-	})
+	}
 
 	t.Run("admission of deletions does not see an eviction", func(t *testing.T) {
 		c.in(t)
