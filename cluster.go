@@ -66,6 +66,7 @@ type Cluster struct {
 	groupOf map[int32]objectKey // the reverse
 
 	leaving idSet // the bound pods that are terminating
+	awaited idSet // those among them that have [Pod.AwaitedOn]
 
 	queues        queueState
 	elasticGroups int
@@ -379,6 +380,7 @@ func (c *Cluster) Clone() *Cluster {
 		nominations: maps.Clone(c.nominations),
 		nominees:    maps.Clone(c.nominees),
 		leaving:     maps.Clone(c.leaving),
+		awaited:     maps.Clone(c.awaited),
 		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite), c.groups.custom, c.groups.raises},
 		namespaces:  maps.Clone(c.namespaces),
 	}

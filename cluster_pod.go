@@ -65,7 +65,18 @@ func (c *Cluster) UpdatePod(p *Pod) error {
 	if old := c.pods.at(id).pod; samePod(old, p) && old.NodeName == "" && old.NominatedNode == p.NominatedNode {
 		nominated = c.nominations[id] // what Nominate said last
 	}
-	return c.replace(id, p, nominated)
+	return c.replace(id, keepingMark(c.pods.at(id).pod, p), nominated)
+}
+
+// keepingMark returns the new version of a pod with the [Pod.AwaitedOn] of the old one. The API server does not
+// know that mark, so the update that reports the pod's deletion would otherwise remove it.
+func keepingMark(old, updated *Pod) *Pod {
+	if len(old.AwaitedOn) == 0 || updated.AwaitedOn != nil || !samePod(old, updated) {
+		return updated
+	}
+	marked := *updated
+	marked.AwaitedOn = old.AwaitedOn
+	return &marked
 }
 
 // RemovePod removes the pod of that name, and its nomination with it.

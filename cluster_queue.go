@@ -181,6 +181,9 @@ func (c *Cluster) enterQueue(id int32) {
 	if e := c.pods.at(id); e.pod.Termination != NotTerminating && e.home != none {
 		c.leaving[id] = struct{}{}
 		c.home(e).leaving++
+		if len(e.pod.AwaitedOn) > 0 {
+			c.awaited[id] = struct{}{}
+		}
 	}
 	c.countInQueue(id)
 }
@@ -208,6 +211,7 @@ func (c *Cluster) leaveQueue(id int32) {
 	}
 	if c.isLeaving(id) {
 		delete(c.leaving, id)
+		delete(c.awaited, id)
 		c.slotOf(id).leaving--
 	}
 }

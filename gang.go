@@ -88,6 +88,7 @@ var ErrGangRelease = errors.New("preemption for groups is modelled from release 
 
 // PreemptGroup decides what to evict for a gang:
 //
+//   - It waits for pods that are being moved for it; see [Pod.AwaitedOn].
 //   - With nothing to place, or if the planner places all members with no pod
 //     evicted, the gang fits. If no pod may be evicted MinCount of them are enough.
 //   - If its policy forbids it to preempt it is ineligible; see [GangPolicyUnset].

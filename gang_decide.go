@@ -7,6 +7,9 @@ import (
 
 // decide is [Evaluator.PreemptGroup] for a valid gang: does it fit, may it evict, and whom?
 func (q *gangQuery) decide(planner Planner) (*GangResult, error) {
+	if r, err := q.waitForMoves(); r != nil || err != nil {
+		return r, err
+	}
 	q.asIs = sync.OnceValues(func() (*gangPlan, error) { return planner.plan(q, false) })
 	if planner.placer() != nil || q.mayFitAsIs() {
 		p, err := q.asIs()

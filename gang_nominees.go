@@ -19,7 +19,7 @@ func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 		if n == nil || seen[n] || c.slots[c.indexOf(n)].leaving == 0 {
 			continue
 		}
-		if inVain, err := q.waitsInVain(i, n); err != nil {
+		if inVain, err := q.waitsInVain(i); err != nil {
 			return nil, err
 		} else if inVain {
 			continue
@@ -40,23 +40,27 @@ func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 
 // waitsInVain reports whether no eviction makes its nominated node feasible for a member, as when the
 // node has been cordoned. kube-scheduler's gangs wait all the same.
-func (q *gangQuery) waitsInVain(member int, n *Node) (bool, error) {
-	c := q.cluster
-	if !c.beyondUpstream() {
+func (q *gangQuery) waitsInVain(member int) (bool, error) {
+	if !q.cluster.beyondUpstream() {
 		return false, nil
 	}
+	status, err := q.statusOnNominated(member)
+	return status.Code == Unresolvable, err
+}
 
-	// Its affinity may need the other members, on their nominated nodes.
+// statusOnNominated tests a member on its nominated node. Its affinity may need the earlier members, so these
+// are on theirs.
+func (q *gangQuery) statusOnNominated(member int) (Status, error) {
+	c := q.cluster
 	nodes := make([]*Node, len(q.gang.Members))
 	for i, m := range q.gang.Members[:member+1] {
 		nodes[i] = c.Node(c.nominationOf(m))
 	}
 	test, err := q.startRun(member, nodes, nil)
 	if err != nil {
-		return false, err
+		return Status{}, err
 	}
-	status, err := test.fits()
-	return status.Code == Unresolvable, err
+	return test.fits()
 }
 
 // nominatedNodes returns the node that each member is nominated to, in the domain that is being cleared.

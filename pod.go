@@ -62,6 +62,14 @@ type Pod struct {
 	// timestamp, zero if it is not known. Only [SpareStuck] lets that time decide.
 	GracePeriod  time.Duration
 	TerminatesAt time.Time
+	// AwaitedOn names the nodes whose nominees wait for this pod while it terminates. The package relocate
+	// sets it on the pods that it moves. A pod that is nominated to one of these nodes, and does not fit there
+	// yet, then waits and keeps its nomination. It does so whatever the priorities and Eligible say, and even if
+	// it fits elsewhere, but not if the node has become infeasible for good, as by a cordon.
+	//
+	// [Cluster.UpdatePod] keeps the list if the new version has nil here. To end the wait for a pod that
+	// is stuck, update it with an empty list that is not nil.
+	AwaitedOn []string
 	// Owner is the controller that makes another pod if this one goes.
 	Owner Owner
 	// Object is the caller's own pod, carried through untouched.
@@ -73,7 +81,7 @@ func (p *Pod) Clone() *Pod {
 	c := *p
 	c.Labels, c.Requests, c.NodeSelector = maps.Clone(p.Labels), maps.Clone(p.Requests), maps.Clone(p.NodeSelector)
 	c.HostPorts, c.Tolerations = slices.Clone(p.HostPorts), slices.Clone(p.Tolerations)
-	c.Constraints = p.Constraints.clone()
+	c.Constraints, c.AwaitedOn = p.Constraints.clone(), slices.Clone(p.AwaitedOn)
 	return &c
 }
 

@@ -7,6 +7,7 @@ import (
 // Preempt decides what to evict for the pending pod. One that the cluster has on a
 // node is an error.
 //
+//   - It waits for pods that are being moved for it; see [Pod.AwaitedOn].
 //   - If a node takes it as it is, it fits: on the node that it is nominated to, or
 //     else on the first of [Evaluator.Fitting].
 //   - If its preemption policy is Never, it is ineligible.
@@ -60,6 +61,9 @@ func (e *Evaluator) sign(c *Cluster, r *Result) {
 
 // preemptFew decides without evaluating every node, and reports false where that cannot be done.
 func (e *Evaluator) preemptFew(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, bool) {
+	if len(c.awaitedBy(preemptor)) > 0 {
+		return nil, false
+	}
 	if c.hasTenants() {
 		return e.preemptByBounds(ctx, c, preemptor)
 	}

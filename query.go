@@ -74,6 +74,10 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 	if err := q.judgeAll(ctx); err != nil {
 		return nil, err
 	}
+	if waiting := q.waitForMoves(); waiting != nil {
+		x.Result = *waiting
+		return x, nil
+	}
 	if len(x.FitNodes) > 0 {
 		x.Result = Result{Outcome: OutcomeFits, Node: q.firstFit()}
 		return x, nil

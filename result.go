@@ -44,7 +44,7 @@ type Result struct {
 	// Terminating are the pods of the victims that are on their way out already.
 	Terminating []*Pod
 	// Waiting are the pods on Node that the preemptor waits for (waiting), the most
-	// important first. See [Result.GraceLeft].
+	// important first. Those with [Pod.AwaitedOn] may be on other nodes. See [Result.GraceLeft].
 	Waiting []*Pod
 	// ClearNominations are the pods of lower priority nominated to the node. They
 	// lose their claim to the room that is made. With tenants they are the nominees that yield to

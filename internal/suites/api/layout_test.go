@@ -44,7 +44,7 @@ var layers = []struct{ name, patterns string }{
 	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go " +
 		"fit.go reprieve.go trace.go best.go policy.go candidate.go sampling.go queue.go"},
 	{"state", "cluster*.go"},
-	{"decision", "evaluator.go query.go result.go examination.go"},
+	{"decision", "evaluator.go query.go awaited.go result.go examination.go"},
 	{"engine", "engine*.go"},
 	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
 	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go"},

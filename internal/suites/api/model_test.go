@@ -136,6 +136,7 @@ func TestPodCloneSharesNothing(t *testing.T) {
 		NodeSelector: map[string]string{"disk": "ssd"},
 		HostPorts:    []preemption.HostPort{{Port: 80}},
 		Tolerations:  []preemption.Toleration{{Key: "k"}},
+		AwaitedOn:    []string{"n"},
 	}
 	k := p.Clone()
 	if !reflect.DeepEqual(k, p) {

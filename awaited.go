@@ -1,0 +1,50 @@
+package preemption
+
+import (
+	"slices"
+)
+
+// A pod for which room is made by moving others has to keep its nomination until they are gone, although it
+// may have no right to evict them. [Pod.AwaitedOn] marks those others. kube-scheduler has no such mark, so
+// nothing here changes its answers.
+
+// awaitedOn returns the terminating pods that the nominees of any of these nodes wait for, the most
+// important first.
+func (c *Cluster) awaitedOn(nodes ...string) []*Pod {
+	var awaited []*Victim
+	for id := range c.awaited {
+		p := c.pods.at(id).pod
+		if slices.ContainsFunc(nodes, func(node string) bool { return slices.Contains(p.AwaitedOn, node) }) {
+			awaited = append(awaited, c.release.PodVictim(p, c.slotOf(id).node, c.groups))
+		}
+	}
+	slices.SortFunc(awaited, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
+	return byImportance(awaited)
+}
+
+// awaitedBy returns the marked pods that a preemptor may have to wait for.
+func (c *Cluster) awaitedBy(preemptor *Pod) []*Pod {
+	if len(c.awaited) == 0 {
+		return nil
+	}
+	return c.awaitedOn(c.nominationOf(preemptor))
+}
+
+// outlastsMoves reports whether a node will still refuse a pod when the moves are done, as a cordoned one
+// will. Unmet pod affinity need not last, because a moved pod may come and meet it.
+func outlastsMoves(status Status) bool {
+	return status.Code == Unresolvable && status.Filter != affinityUnmet.Filter
+}
+
+// waitForMoves returns the result of a preemptor that waits for marked pods, and nil for any other. It waits
+// even if it fits elsewhere, because that room may be meant for another pod of the same plan.
+func (q *query) waitForMoves() *Result {
+	slot, awaited := q.nominatedTo(), q.cluster.awaitedBy(q.preemptor)
+	if slot == nil || len(awaited) == 0 {
+		return nil
+	}
+	if status := q.examination.Nodes[slot.index].Filter; status.Fits() || outlastsMoves(status) {
+		return nil
+	}
+	return &Result{Outcome: OutcomeWaiting, Reason: ReasonTerminating, Node: slot.node, Waiting: awaited}
+}
