@@ -1,10 +1,43 @@
 name: ci
-on: [push, pull_request]
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 permissions:
   contents: read
+# A new push cancels the run for the one before it, but not the nightly run.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
+  # A change gets the stages that its paths call for. The night gets all, with a fresh seed.
+  choose:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      stages: ${{ steps.choose.outputs.stages }}
+      seed: ${{ steps.choose.outputs.seed }}
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          fetch-depth: 0
+      - id: choose
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          if [[ $GITHUB_EVENT_NAME == schedule || $GITHUB_EVENT_NAME == workflow_dispatch ]]; then
+            stages=all seed=$((SRANDOM + 1))
+          else
+            stages=$(.ci/stages "$BASE") seed=1
+          fi
+          echo "RAPID_SEED=$seed" | tee -a "$GITHUB_STEP_SUMMARY"
+          echo "seed=$seed" >>"$GITHUB_OUTPUT"
+          echo "stages=$(jq -Rnc '[inputs]' <<<"$stages")" >>"$GITHUB_OUTPUT"
   # The oldest Go that the root's go.mod promises.
-  root:
+  oldest-go:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     env:
@@ -17,9 +50,14 @@ jobs:
           go-version: "1.24"
       - run: go vet ./...
       - run: go test ./...
-  run:
+  stage:
+    needs: choose
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.choose.outputs.stages) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.stage == 'all' && 180 || 60 }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -30,6 +68,8 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
       - run: sudo apt-get update # .ci/overlays downloads promtool without root
-      - run: .ci/run
+      - run: .ci/run "$STAGE"
         env:
+          STAGE: ${{ matrix.stage }}
+          RAPID_SEED: ${{ needs.choose.outputs.seed }}
           REQUIRE_VULNDB: "1"
