@@ -9,11 +9,11 @@ import (
 // lowest highest priority of a victim, the lowest [Pod.Cost], the smallest priority sum, the
 // fewest pods and the latest start, over all victims together. A victim that is terminating
 // adds to none of these; of equal plans, the one that waits for fewer pods wins. So spare a pod
-// that is stuck in termination with Eligible.
+// that is stuck in termination, with [SpareStuck].
 //
 // It is exact, over all placements and all sets of victims, if
 //
-//   - the cluster has no queues or elastic groups; docs/tenants.md says what is exact with them;
+//   - the cluster has no queues or elastic groups, and no group raises its pods' priority;
 //   - NodeResources is among the filters, and the others that are concerned with a member are
 //     NodePorts or look at the node alone;
 //   - the members are alike to these filters, or the others fit beside the best plan for the
@@ -22,6 +22,9 @@ import (
 //     requested is beyond the seven that most pods request;
 //   - no budget couples nodes: each one over a potential victim is either spent or
 //     large enough for all pods that it covers, and no spent one needs violating.
+//
+// With tenants it is exact in clusters of up to 14 running pods, unless a dozen constrained members
+// use up its steps, and mostly for a gang of one. A plan for all members without victims always is.
 //
 // It finds the least priority up to which evictions make room for enough members,
 // then, for each node and number of members, the cheapest set of victims up to

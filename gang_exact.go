@@ -14,8 +14,19 @@ import (
 )
 
 // gangSearch is the exact search for the placement and the victims that cost
-// least; see docs/gangs.md for why it is exact. It reads the engine's table instead
-// of pods, one row a node.
+// least. It reads the engine's table instead of pods, one row a node. It is exact for these reasons:
+//
+//  1. Nodes are independent. At a given placement, whether a victim can stay depends only on its node.
+//  2. Capacity only grows with the priority up to which pods are evicted, so bisection finds the least
+//     one that suffices. Every best plan has that top priority.
+//  3. The cheapest victims for k members on one node are a covering knapsack, which internal/cover
+//     solves by branch and bound.
+//  4. For N members only the N cheapest nodes for each k are needed. If another were used, a cheaper
+//     one would be free to replace it.
+//  5. The distribution over those nodes is a min-plus dynamic program. Costs need not be convex, since
+//     one large victim can make room for two members, and addition preserves their order.
+//  6. A plan for all members is a plan for the commonest kind, so that kind's best cost is a lower
+//     bound. A domain is skipped only if a lower bound is worse than the best plan so far.
 //
 // Invariant: nothing on a node depends on what happens on another one. newGangSearch
 // refuses clusters where it does.

@@ -283,7 +283,7 @@ func (q *gangQuery) traceClassified(violating []Violation) {
 // victims go and come back. Members without a node take no part.
 //
 // There are two, which splitTrial combines. gangRuns serves every filter by dry runs, and says which member is
-// refused. gangRooms serves the built-in ones by one sum a node; docs/gangs.md says
+// refused. gangRooms serves the built-in ones by one sum a node; its comment says
 // why that is enough. A placement that gangRooms refuses is tried by gangRuns, for
 // the reasons.
 
