@@ -189,3 +189,19 @@ func (c *Cluster) overflow(s *nodeSlot, more Resources) (first string, found boo
 	}
 	return "", false
 }
+
+// leftOn returns how much of a resource is free on a node, and not reserved for other nominees than the
+// pods that are being placed. It is zero for no resource.
+func (c *Cluster) leftOn(node int, resource string, placing ...*Pod) int64 {
+	if resource == "" {
+		return 0
+	}
+	s := c.slots[node]
+	var free int64
+	if dim := c.engine.dimension(resource); dim > 0 {
+		free = c.engine.table.Free(node, dim)
+	} else {
+		free = s.node.Allocatable[resource] - requestOfAll(s.pods, resource)
+	}
+	return max(max(free, 0)-requestOfAll(c.nomineesBeside(s.node, placing...), resource), 0)
+}

@@ -194,7 +194,7 @@ func (s *partSearch) extend(plan *partialPlan, parts []gangPart) (*partialPlan, 
 		if len(choices) == mostChoices || s.retreats > mostRetreats {
 			break
 		}
-		next, err := s.place(plan, parts[0].members, nodes)
+		next, err := s.placeMembers(plan, parts[0].members, nodes)
 		switch {
 		case err != nil:
 			return nil, err
@@ -233,8 +233,8 @@ func (s *partSearch) domainsOf(part gangPart) (sets [][]int) {
 	return sets
 }
 
-// place adds members to a plan one by one, each on the cheapest of the nodes. It returns nil if one finds none.
-func (s *partSearch) place(plan *partialPlan, members, nodes []int) (*partialPlan, error) {
+// placeMembers adds members to a plan one by one, each on the cheapest of the nodes. It returns nil if one finds none.
+func (s *partSearch) placeMembers(plan *partialPlan, members, nodes []int) (*partialPlan, error) {
 	t := s.tenancy()
 	next := &partialPlan{slices.Clone(plan.nodes), plan.evictions, plan.cost}
 	for _, i := range members {

@@ -129,8 +129,8 @@ type gangSums struct {
 	others int     // members of the kinds that are not counted
 	least  []int64 // what enough members request together
 
-	node, domain []supply
-	available    []int64 // on the node in turn
+	onNode, inDomain []supply
+	available        []int64 // on the node in turn
 }
 
 // A countedKind is members that are alike, and the places found for them in the domain so far.
@@ -159,7 +159,7 @@ func (q *gangQuery) newGangSums() *gangSums {
 	}
 	s := &gangSums{gangQuery: q, bounds: q.tenancy().newBounds(everybody, true, nil, nil), others: len(q.gang.Members)}
 	demands := s.bounds.demands
-	s.node, s.domain, s.available = make([]supply, len(demands)), make([]supply, len(demands)), make([]int64, len(demands))
+	s.onNode, s.inDomain, s.available = make([]supply, len(demands)), make([]supply, len(demands)), make([]int64, len(demands))
 	for _, d := range demands {
 		s.least = append(s.least, q.gang.least(func(m *Pod) int64 { return e.amount(m, d.Dim) }))
 	}
@@ -181,8 +181,8 @@ func (s *gangSums) shortageIn(d domain) (*shortage, error) {
 	for k := range s.kinds {
 		s.kinds[k].places = 0
 	}
-	for j := range s.domain {
-		s.domain[j].reset()
+	for j := range s.inDomain {
+		s.inDomain[j].reset()
 	}
 	for i, node := range d.indices {
 		if err := s.tenancy().Err(); err != nil {
@@ -202,12 +202,12 @@ func (s *gangSums) shortageIn(d domain) (*shortage, error) {
 func (s *gangSums) addNode(node int) {
 	c, b := s.cluster, s.bounds
 	b.read(node)
-	for j := range s.node {
-		s.node[j].reset()
+	for j := range s.onNode {
+		s.onNode[j].reset()
 	}
-	s.addSupply(s.node, node)
-	for j := range s.node {
-		s.available[j] = s.most(&s.node[j])
+	s.addSupply(s.onNode, node)
+	for j := range s.onNode {
+		s.available[j] = s.most(&s.onNode[j])
 	}
 	useful := s.others > 0
 	for k := range s.kinds {
@@ -222,7 +222,7 @@ func (s *gangSums) addNode(node int) {
 		}
 	}
 	if useful {
-		s.addSupply(s.domain, node)
+		s.addSupply(s.inDomain, node)
 	}
 }
 
@@ -314,7 +314,7 @@ func (s *gangSums) shortage() *shortage {
 		return short
 	}
 	for j, d := range s.bounds.demands {
-		if most := s.most(&s.domain[j]); s.least[j] > 0 && most < s.least[j] {
+		if most := s.most(&s.inDomain[j]); s.least[j] > 0 && most < s.least[j] {
 			name := s.cluster.engine.names[d.Dim]
 			short.reason = fmt.Sprintf("it needs %s of %s, but at most %s is free or may be evicted",
 				formatAmount(name, s.least[j]), name, formatAmount(name, max(most, 0)))

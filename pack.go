@@ -48,19 +48,3 @@ func (q *query) byRank(nodes []int) {
 	}
 	slices.SortStableFunc(nodes, func(a, b int) int { return ranks[a].compare(ranks[b]) })
 }
-
-// leftOn returns how much of a resource is free on a node, and not reserved for other nominees than the
-// pods that are being placed. It is zero for no resource.
-func (c *Cluster) leftOn(node int, resource string, placing ...*Pod) int64 {
-	if resource == "" {
-		return 0
-	}
-	s := c.slots[node]
-	var free int64
-	if dim := c.engine.dimension(resource); dim > 0 {
-		free = c.engine.table.Free(node, dim)
-	} else {
-		free = s.node.Allocatable[resource] - requestOfAll(s.pods, resource)
-	}
-	return max(max(free, 0)-requestOfAll(c.nomineesBeside(s.node, placing...), resource), 0)
-}

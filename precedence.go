@@ -141,3 +141,14 @@ func (c *Cluster) yields(nominated, preemptor *Pod, priority int32) bool {
 	leaf, _ := c.queues.usage.Find(nominated.Queue)
 	return reclaim.Borrows(c.queues.usage, c.queues.nominated, home, c.quotaOf(preemptor), leaf, c.quotaOf(nominated))
 }
+
+// compareBools puts false before true.
+func compareBools(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}

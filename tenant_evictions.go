@@ -228,17 +228,6 @@ func ownPriority(v *Victim) int32 {
 	return slices.MaxFunc(v.Pods, func(a, b *Pod) int { return cmp.Compare(a.Priority, b.Priority) }).Priority
 }
 
-// compareBools puts false before true.
-func compareBools(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
-}
-
 // Err returns why the context has ended, nil if it has not.
 func (t *tenancy) Err() error {
 	if t.ctx.Err() == nil {

@@ -42,9 +42,9 @@ func sources(t *testing.T) (files, tests []string) {
 var layers = []struct{ name, patterns string }{
 	{"model", "pod.go node.go selector.go constraints.go"},
 	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go " +
-		"fit.go reprieve.go trace.go best.go policy.go candidate.go sampling.go queue.go"},
-	{"state", "cluster*.go"},
-	{"decision", "evaluator.go query.go awaited.go result.go examination.go"},
+		"fit.go reprieve.go trace.go best.go policy.go candidate.go sampling.go queue.go pinned.go"},
+	{"state", "cluster*.go precedence.go nominees.go"},
+	{"decision", "evaluator.go query.go awaited.go pack.go result.go examination.go"},
 	{"engine", "engine*.go"},
 	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
 	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go"},
