@@ -1,0 +1,192 @@
+package preemption
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// budgetEntry is what the cluster keeps for a budget.
+type budgetEntry struct {
+	budget *PodDisruptionBudget
+	order  int32 // of charging; an update keeps it, later budgets have greater ones
+	plain  bool  // the label that it is filed under is all that its selector asks for
+	// Where it is filed. The budget may no longer tell, if it was changed in place.
+	key   objectKey
+	label label
+	keyed bool // under that label
+}
+
+// budgetIndex finds the budgets over a pod: by namespace, and there by one label
+// that the budget requires to have one value, which most budgets have.
+type budgetIndex struct {
+	byName      map[objectKey]*budgetEntry
+	byNamespace map[string]*namespaceBudgets
+	next        int32
+	found       []*budgetEntry // what over has returned
+}
+
+type namespaceBudgets struct {
+	keyed  []keyedBudgets // in the order of their keys; mostly one or two
+	others []*budgetEntry // that require no label to have one value
+}
+
+// keyedBudgets are filed under labels of one key.
+type keyedBudgets struct {
+	key     string
+	byValue map[string][]*budgetEntry
+}
+
+// find returns where the budgets of a key are, or would be.
+func (n *namespaceBudgets) find(key string) (at int, found bool) {
+	return slices.BinarySearchFunc(n.keyed, key, func(k keyedBudgets, key string) int { return strings.Compare(k.key, key) })
+}
+
+type label struct{ key, value string }
+
+func newBudgetIndex() budgetIndex {
+	return budgetIndex{byName: make(map[objectKey]*budgetEntry), byNamespace: make(map[string]*namespaceBudgets)}
+}
+
+func (x *budgetIndex) count() int { return len(x.byName) }
+
+func (x *budgetIndex) find(b *PodDisruptionBudget) (*budgetEntry, bool) {
+	e, ok := x.byName[objectKey{b.Namespace, b.Name}]
+	return e, ok
+}
+
+// inOrder returns the budgets in the order of charging.
+func (x *budgetIndex) inOrder() []*budgetEntry {
+	return slices.SortedFunc(maps.Values(x.byName), compareOrder)
+}
+
+func (x *budgetIndex) add(b *PodDisruptionBudget) *budgetEntry {
+	e := &budgetEntry{budget: b, order: x.next, key: objectKey{b.Namespace, b.Name}}
+	x.next++
+	x.byName[e.key] = e
+	x.file(e)
+	return e
+}
+
+func (x *budgetIndex) remove(e *budgetEntry) {
+	x.unfile(e)
+	delete(x.byName, e.key)
+}
+
+// replace gives the entry a budget with another selector.
+func (x *budgetIndex) replace(e *budgetEntry, b *PodDisruptionBudget) {
+	x.unfile(e)
+	e.budget = b
+	x.file(e)
+}
+
+// file puts the entry where over looks for it, if its selector can match.
+func (x *budgetIndex) file(e *budgetEntry) {
+	s := e.budget.Selector
+	e.plain = false
+	if s == nil || s.Validate() != nil {
+		return
+	}
+	n := x.byNamespace[e.key.namespace]
+	if n == nil {
+		n = &namespaceBudgets{}
+		x.byNamespace[e.key.namespace] = n
+	}
+	l, ok := required(s)
+	e.label, e.keyed = l, ok
+	e.plain = ok && len(s.MatchLabels)+len(s.MatchExpressions) == 1
+	if !ok {
+		n.others = append(n.others, e)
+		return
+	}
+	at, found := n.find(l.key)
+	if !found {
+		n.keyed = slices.Insert(n.keyed, at, keyedBudgets{l.key, make(map[string][]*budgetEntry)})
+	}
+	byValue := n.keyed[at].byValue
+	byValue[l.value] = append(byValue[l.value], e)
+}
+
+func (x *budgetIndex) unfile(e *budgetEntry) {
+	n := x.byNamespace[e.key.namespace]
+	if n == nil {
+		return
+	}
+	is := func(o *budgetEntry) bool { return o == e }
+	if l := e.label; !e.keyed {
+		n.others = slices.DeleteFunc(n.others, is)
+	} else if at, found := n.find(l.key); found {
+		byValue := n.keyed[at].byValue
+		if list := slices.DeleteFunc(byValue[l.value], is); len(list) > 0 {
+			byValue[l.value] = list
+		} else if delete(byValue, l.value); len(byValue) == 0 {
+			n.keyed = slices.Delete(n.keyed, at, at+1)
+		}
+	}
+	if len(n.others) == 0 && len(n.keyed) == 0 {
+		delete(x.byNamespace, e.key.namespace)
+	}
+}
+
+// sparse reports whether most numbers of budgets in the order of charging are
+// those of budgets that are gone.
+func (x *budgetIndex) sparse() bool { return int(x.next) > 2*x.count()+16 }
+
+// renumber closes the gaps in the order of charging.
+func (x *budgetIndex) renumber() {
+	for i, e := range x.inOrder() {
+		e.order = int32(i)
+	}
+	x.next = int32(x.count())
+}
+
+// required returns a label that the selector requires to have one value: of
+// several the one with the least key.
+func required(s *Selector) (l label, ok bool) {
+	if len(s.MatchLabels) > 0 {
+		key := slices.Min(slices.Collect(maps.Keys(s.MatchLabels)))
+		return label{key, s.MatchLabels[key]}, true
+	}
+	for _, r := range s.MatchExpressions {
+		if r.Operator == SelectorIn && len(r.Values) == 1 {
+			return label{r.Key, r.Values[0]}, true
+		}
+	}
+	return label{}, false
+}
+
+// over returns the budgets that bear on the eviction of the pod, in the order of
+// charging: those that cover it and do not list it as disrupted. It is for updates: the
+// next call uses the memory again.
+func (x *budgetIndex) over(r Release, p *Pod) []*budgetEntry {
+	n := x.byNamespace[p.Namespace]
+	if n == nil {
+		return nil
+	}
+	found := x.found[:0]
+	take := func(list []*budgetEntry) {
+		for _, e := range list {
+			selected := e.plain || e.budget.Selector != nil && r.selects(e.budget.Selector, p.Labels)
+			if selected && !slices.Contains(e.budget.Disrupted, p.Name) {
+				found = append(found, e)
+			}
+		}
+	}
+	take(n.others)
+	if len(p.Labels) >= len(n.keyed) { // by whichever are fewer
+		for _, k := range n.keyed {
+			if value, ok := p.Labels[k.key]; ok {
+				take(k.byValue[value])
+			}
+		}
+	} else if len(p.Labels) > 0 {
+		for key, value := range p.Labels {
+			if at, ok := n.find(key); ok {
+				take(n.keyed[at].byValue[value])
+			}
+		}
+	}
+	slices.SortFunc(found, compareOrder)
+	x.found = found
+	return found
+}

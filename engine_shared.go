@@ -1,0 +1,36 @@
+package preemption
+
+import (
+	"sync"
+
+	"example.com/preemption/internal/columnar"
+)
+
+// lazyState is all that queries write of a cluster, together with the table's columnar.lazyState
+// and the cluster's topologyIndex. Everything else is written by updates alone.
+//
+// The locking rule: an update runs alone and takes no lock; it only marks or drops what it makes
+// stale. Queries run concurrently, and reach this state through one accessor each, which
+// synchronizes. No lock is held while a caller's function runs, and none within another. Nothing
+// here changes an answer: it can all be computed again from the cluster's objects.
+//
+//	state                    accessor          synchronized by
+//	summaries of stale rows  Table.settle      a mutex and a flag; the first query computes them
+//	outcomes of rows         search.fewEnough  atomics; every writer stores the same value
+//	NodeFilterBy's answers   Refusals.Of       a mutex; a stored set is never modified
+//	the victim of a group    Cluster.victimIn  compare-and-swap; the first one stored stays
+//	labels and domains       topologyIndex     its mutex; only updates change a built index
+//	scratch memory           sync.Pool         one owner at a time; it carries no answer over
+type lazyState struct {
+	refusals columnar.Refusals
+	searches sync.Pool // of *fastSearch
+	rooms    sync.Pool // of *victimRoom
+}
+
+// victimIn returns a unit as a victim, the same one until the unit changes.
+func (c *Cluster) victimIn(u *groupUnit) *Victim {
+	if u.made.Load() == nil {
+		u.made.CompareAndSwap(nil, c.makeVictim(u))
+	}
+	return u.made.Load()
+}
