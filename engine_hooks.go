@@ -233,10 +233,10 @@ var sortedDefaults = sortFilters(DefaultFilters())
 // activeFilters is what Prepare makes of the filters that the engine does not compute, for one
 // pod. A filter whose Prepare returns nil is absent.
 type activeFilters struct {
-	prepared []Prepared     // parallel to sortedFilters.own
-	onNode   []nodeStatuser // those that look at the node alone
-	pruners  []pruner       // those that can rule a node out without a dry run
-	dryRun   bool           // another one needs dry runs
+	prepared []Prepared       // parallel to sortedFilters.own
+	onNode   []NodeOnlyFilter // those that look at the node alone
+	pruners  []pruner         // those that can rule a node out without a dry run
+	dryRun   bool             // another one needs dry runs
 }
 
 // prepare prepares the filters.
@@ -254,7 +254,7 @@ func (a *activeFilters) prepare(filters []Filter, pod *Pod, view View) error {
 		if x, ok := p.(pruner); ok {
 			a.pruners = append(a.pruners, x)
 		}
-		if n, ok := p.(nodeStatuser); ok {
+		if n, ok := p.(NodeOnlyFilter); ok {
 			a.onNode = append(a.onNode, n)
 		} else if p != nil {
 			a.dryRun = true

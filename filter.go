@@ -18,18 +18,8 @@ type Filter interface {
 	Prepare(preemptor *Pod, view View) (Prepared, error)
 }
 
-// Prepared is a filter ready for one preemptor.
-//
-// A Prepared may also have a method Monotone() bool, which declares that adding
-// pods to the node never turns a refusal into a fit. It may depend on the
-// preemptor. A filter without it is taken for not monotone, which costs speed,
-// never correctness; one that declares it wrongly gets wrong answers.
-//
-// A Prepared may also have a method NodeStatus(*Node) (Status, error), which
-// declares that its answer depends on the preemptor and the node alone, whatever
-// pods are there: it is that of every dry run of the node. [Evaluator.Preempt]
-// then asks it before anything else and begins no dry run. [NodeFilter] makes
-// such a filter of a function.
+// Prepared is a filter ready for one preemptor. It may also be a [MonotoneFilter] or a [NodeOnlyFilter],
+// which make decisions faster.
 type Prepared interface {
 	// Begin returns a dry run of the node with every pod bound to it in place. It
 	// must be safe for concurrent use.
@@ -48,8 +38,7 @@ type Prepared interface {
 // Fits has no effect on later answers. A refusal is an answer; an error means
 // that there is none, and ends the work on this node: nothing is called after it.
 //
-// A DryRun may also have the methods Shortfalls() []Shortfall and Cause() Cause,
-// which detail the refusal that Fits returned last, for explanations.
+// A DryRun may also be a [ShortfallReporter] or a [CauseReporter], which improve explanations.
 type DryRun interface {
 	Add(p *Pod, on *Node) error
 	Remove(p *Pod, on *Node) error
@@ -73,7 +62,7 @@ func DefaultFilters() []Filter {
 }
 
 func shortfalls(d DryRun) []Shortfall {
-	if s, ok := d.(interface{ Shortfalls() []Shortfall }); ok {
+	if s, ok := d.(ShortfallReporter); ok {
 		return s.Shortfalls()
 	}
 	return nil

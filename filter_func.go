@@ -158,7 +158,7 @@ func (a preparedAll) Monotone() bool {
 
 // monotone reports whether p declares itself so.
 func monotone(p Prepared) bool {
-	m, ok := p.(interface{ Monotone() bool })
+	m, ok := p.(MonotoneFilter)
 	return ok && m.Monotone()
 }
 
@@ -356,7 +356,7 @@ func (c Cause) String() string {
 
 // causeOf returns the cause of the status that the dry run gave last.
 func causeOf(status Status, d DryRun) Cause {
-	if c, ok := d.(interface{ Cause() Cause }); ok && !status.Fits() {
+	if c, ok := d.(CauseReporter); ok && !status.Fits() {
 		return c.Cause()
 	}
 	return Cause{}

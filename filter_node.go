@@ -126,11 +126,6 @@ func (f nodeFilter) Prepare(preemptor *Pod, view View) (Prepared, error) {
 	return preparedNodeFilter{f, preemptor}, nil
 }
 
-// nodeStatuser is what a Prepared that looks at the node alone implements.
-type nodeStatuser interface {
-	NodeStatus(node *Node) (Status, error)
-}
-
 type preparedNodeFilter struct {
 	nodeFilter
 	preemptor *Pod

@@ -18,7 +18,7 @@ type gangFilters struct {
 	// local says that no filter needs dry runs but NodeResources and NodePorts, so that nodes do
 	// not depend on each other.
 	local  bool
-	onNode [][]nodeStatuser // by member: custom filters that look at the node alone
+	onNode [][]NodeOnlyFilter // by member: custom filters that look at the node alone
 	// kinds has, for each member, the first member that the filters cannot tell from it.
 	// Unless they are local, each is a kind of its own.
 	kinds []int
@@ -31,7 +31,7 @@ type gangFilters struct {
 // newGangFilters classifies the filters.
 func newGangFilters(ctx context.Context, filters []Filter, g *Gang, view View) (*gangFilters, error) {
 	f := &gangFilters{sortedFilters: sortFilters(filters), gang: g}
-	f.onNode, f.kinds, f.local = make([][]nodeStatuser, len(g.Members)), upTo(len(g.Members)), true
+	f.onNode, f.kinds, f.local = make([][]NodeOnlyFilter, len(g.Members)), upTo(len(g.Members)), true
 	f.alike, f.builtin = upTo(len(g.Members)), true
 	concerned := make([]bool, len(f.own))
 	for i, m := range g.Members {
@@ -44,7 +44,7 @@ func newGangFilters(ctx context.Context, filters []Filter, g *Gang, view View) (
 		}
 		for k, p := range active.prepared {
 			concerned[k] = concerned[k] || p != nil
-			if _, onNode := p.(nodeStatuser); p != nil && !onNode && !isTopologyFilter(f.own[k]) {
+			if _, onNode := p.(NodeOnlyFilter); p != nil && !onNode && !isTopologyFilter(f.own[k]) {
 				f.builtin = false
 			}
 		}
@@ -90,7 +90,7 @@ func (f *gangFilters) findAlike(ctx context.Context, view View) error {
 	if !f.local {
 		keys = labelsRead(members, view)
 	}
-	custom := f.ownRules || slices.ContainsFunc(f.onNode, func(l []nodeStatuser) bool { return len(l) > 0 })
+	custom := f.ownRules || slices.ContainsFunc(f.onNode, func(l []NodeOnlyFilter) bool { return len(l) > 0 })
 	rejected := make([]columnar.NodeSet, len(members))
 	var firsts []int
 	for i, m := range members {

@@ -199,7 +199,7 @@ func seesOneNode(p Prepared) bool {
 	switch p := p.(type) {
 	case preparedAll:
 		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !seesOneNode(x.Prepared) })
-	case nodeStatuser, preparedFunc, preparedPodsFilter:
+	case NodeOnlyFilter, preparedFunc, preparedPodsFilter:
 		return true
 	}
 	return nodeLocal(p)
