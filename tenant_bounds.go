@@ -11,7 +11,7 @@ import (
 
 // nodeBounds bounds what it costs to place a member on each node, beside the plan so far, so that few
 // nodes are searched. It reads the engine's rows, and leaves out filters, nominated pods, Eligible,
-// PDBs and rule 7, which only add to the cost.
+// PDBs and the stay rule, which only add to the cost.
 type nodeBounds struct {
 	tenancy *tenancy
 	demands []columnar.Demand
@@ -84,7 +84,7 @@ func (t *tenancy) newBounds(m *Pod, resources bool, others []*Pod, nodes []*Node
 	return b
 }
 
-// findLent looks for the one asked resource. With several, rule 6 may hold by any, and bounds none.
+// findLent looks for the one asked resource. With several, the borrowed rule may hold by any, and bounds none.
 func (b *nodeBounds) findLent() {
 	plan, names := b.tenancy.plan, b.tenancy.cluster.engine.names
 	asked := slices.DeleteFunc(upTo(len(plan.Wanted)), func(r int) bool { return !plan.Asked(r) })
@@ -96,7 +96,7 @@ func (b *nodeBounds) findLent() {
 	}
 }
 
-// borrowedEnough reports whether rule 6 lets the items cover what is missing of the only asked
+// borrowedEnough reports whether the borrowed rule lets the items cover what is missing of the only asked
 // resource: all of a queue's victims but one free less than it is over.
 func (b *nodeBounds) borrowedEnough() bool {
 	if b.lent == none {
@@ -229,7 +229,7 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 	}
 }
 
-// addPod adds a plain pod. Only such a pod has a borrower: rule 6 puts back less of a group than it
+// addPod adds a plain pod. Only such a pod has a borrower: the borrowed rule puts back less of a group than it
 // frees.
 func (b *nodeBounds) addPod(id int32, access reclaim.Access, cost score.Plan, leaving bool,
 	request func(dim int) int64) {

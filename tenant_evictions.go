@@ -244,7 +244,7 @@ func (t *tenancy) appendPod(list []*eviction, id int32) []*eviction {
 	return list
 }
 
-// evictionOf returns the eviction of a plain pod, nil if rule 4 protects it.
+// evictionOf returns the eviction of a plain pod, nil if the priority rule protects it.
 func (t *tenancy) evictionOf(id int32) *eviction {
 	e, known := t.ofPod[id]
 	if !known {
@@ -270,7 +270,7 @@ func (t *tenancy) appendUnit(list []*eviction, u *groupUnit) []*eviction {
 	return list
 }
 
-// evictionsOf returns the ways in which rule 4 lets a unit lose pods, a group's end before its
+// evictionsOf returns the ways in which the priority rule lets a unit lose pods, a group's end before its
 // single pods. A composite group with pods in several queues has none.
 func (t *tenancy) evictionsOf(u *groupUnit) []*eviction {
 	list, known := t.ofUnit[u]
@@ -288,7 +288,7 @@ func (t *tenancy) evictionsOf(u *groupUnit) []*eviction {
 	return list
 }
 
-// permits applies rule 4. Once the context is done it permits nothing; the search then fails.
+// permits applies the priority rule. Once the context is done it permits nothing; the search then fails.
 func (t *tenancy) permits(v *Victim) bool {
 	eligible := func(n *Node) bool { return t.ctx.Err() == nil && t.evaluator.Eligible(t.preemptor, v, n) }
 	return t.cluster.outranks(t.preemptor, t.evaluator.AnyPriority, v) &&
@@ -326,7 +326,7 @@ func (t *tenancy) appendPDBs(list []int32, cover int32) []int32 {
 	return list
 }
 
-// evictionsFor returns the evictions that take exactly the pods of these victims, and false if rule 4
+// evictionsFor returns the evictions that take exactly the pods of these victims, and false if the priority rule
 // or a group rules that out.
 func (t *tenancy) evictionsFor(victims []*Victim) (list []*eviction, ok bool) {
 	c, left := t.cluster, make(map[int32]bool)

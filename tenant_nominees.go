@@ -103,7 +103,7 @@ func (t *tenancy) yield(nominee *Pod, sign int64) {
 	t.plan.Yield(q, t.cluster.quotaOf(nominee), sign)
 }
 
-// evictable returns what the preemptor may evict in its own queue, for rule 7. The pods of an elastic
+// evictable returns what the preemptor may evict in its own queue, for the stay rule. The pods of an elastic
 // group count one by one, since minimums do not matter here.
 func (t *tenancy) evictable() []int64 {
 	c, pods := t.cluster, slices.Clone(t.lower)

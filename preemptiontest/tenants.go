@@ -123,7 +123,7 @@ func (k *planCheck) checkReady(r *preemption.GangResult) {
 	k.must(rule == "", "starting the ready members breaks the rule: %s", rule)
 }
 
-// potential returns the pods that rule 4 lets the gang evict.
+// potential returns the pods that the priority rule lets the gang evict.
 func (k *planCheck) potential() (pods []*preemption.Pod) {
 	for _, u := range k.units {
 		pods = append(pods, slices.DeleteFunc(slices.Clone(u.Pods), func(p *preemption.Pod) bool {

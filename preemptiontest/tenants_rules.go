@@ -12,7 +12,7 @@ import (
 	"example.com/preemption"
 )
 
-// The rules of docs/tenants.md, written down plainly. They recount everything for each plan,
+// The rules between tenants, written down plainly. They recount everything for each plan,
 // and share no code with the library's search.
 
 // tenants is a cluster and a gang that wants in.
@@ -28,7 +28,7 @@ type tenants struct {
 	before    use               // by the running pods and all nominated ones
 	borrowing map[string]bool   // by name: the nominees of other queues that yield
 	groupRules
-	evictable podSet // the running pods of the gang's queue that rule 4 lets it evict
+	evictable podSet // the running pods of the gang's queue that the priority rule lets it evict
 }
 
 // A unit is a pod or an atomic group. If it has a minimum it is elastic.
@@ -295,7 +295,7 @@ func (t *tenants) victims(gone podSet) (list []unit, ok bool) {
 	return list, true
 }
 
-// core returns what rule 6 puts back of a victim.
+// core returns what the borrowed rule puts back of a victim.
 func (t *tenants) core(u unit) []*preemption.Pod {
 	pods := running(u.Pods)
 	if u.minimum == 0 {
@@ -358,12 +358,12 @@ func (t *tenants) governed(pods []*preemption.Pod) (resources []string) {
 	return resources
 }
 
-// needsClaim reports whether rules 5 and 7 apply to the gang.
+// needsClaim reports whether the claim and stay rules apply to the gang.
 func (t *tenants) needsClaim() bool {
 	return !t.outside(t.home, t.gang.Priority) && !t.evaluator.AnyClaim
 }
 
-// guaranteed is rule 6: it reports whether some pods of another queue, which hold something governed,
+// guaranteed is the borrowed rule: it reports whether some pods of another queue, which hold something governed,
 // have to be spared beside the running pods that are left.
 func (t *tenants) guaranteed(pods []*preemption.Pod, left use, placed []*preemption.Pod) bool {
 	asked := slices.DeleteFunc(t.governed(pods), func(r string) bool { return !anyRequests(placed, r) })
@@ -376,7 +376,7 @@ func (t *tenants) guaranteed(pods []*preemption.Pod, left use, placed []*preempt
 	})
 }
 
-// staying is rule 7: it returns a test for the pods of the own queue that these members have to spare.
+// staying is the stay rule: it returns a test for the pods of the own queue that these members have to spare.
 func (t *tenants) staying(members []*preemption.Pod) func(pods ...*preemption.Pod) bool {
 	holds := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool {
 		return t.holdsAt(p) < t.gang.Priority
@@ -390,7 +390,7 @@ func (t *tenants) staying(members []*preemption.Pod) func(pods ...*preemption.Po
 	}
 }
 
-// mayGo is rule 4 for one pod of a unit.
+// mayGo is the priority rule for one pod of a unit.
 func (t *tenants) mayGo(u unit, p *preemption.Pod) bool {
 	if u.minimum > 0 {
 		u = unit{Victim: t.alone(p)}
@@ -398,7 +398,7 @@ func (t *tenants) mayGo(u unit, p *preemption.Pod) bool {
 	return t.permits(u)
 }
 
-// mayGoAtEnd is rule 4 for a pod whose whole unit goes. If that is an elastic group, Eligible gets a
+// mayGoAtEnd is the priority rule for a pod whose whole unit goes. If that is an elastic group, Eligible gets a
 // second question, which tells it since when the group has run its minimum.
 func (t *tenants) mayGoAtEnd(u unit, p *preemption.Pod) bool {
 	if alone := t.mayGo(u, p); alone || u.minimum == 0 || p.Termination != preemption.NotTerminating {
@@ -421,7 +421,7 @@ func (t *tenants) mayGoAtEnd(u unit, p *preemption.Pod) bool {
 	return t.permits(unit{Victim: ending})
 }
 
-// permits is rule 4.
+// permits is the priority rule.
 func (t *tenants) permits(u unit) bool {
 	if u.minimum > 0 {
 		return !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return !t.mayGoAtEnd(u, p) })
@@ -443,7 +443,7 @@ func (t *tenants) permits(u unit) bool {
 		!slices.ContainsFunc(u.Nodes, spared)
 }
 
-// broken names the first of rules 2 to 7 that a plan breaks, "" if none. The nominees that yield give
+// broken names the first rule, other than room, that a plan breaks, "" if none. The nominees that yield give
 // up their quota.
 func (t *tenants) broken(gone podSet, placed []*preemption.Pod, yields func(*preemption.Pod) bool) string {
 	victims, ok := t.victims(gone)

@@ -116,7 +116,7 @@ func (p *Plan) Access(q int, governed, lower bool) Access {
 	case q == p.Queue || p.use.ByPriority(q):
 		return Own
 	}
-	return Reclaimable // rule 6, if it holds, depends on what each pod requests
+	return Reclaimable // the borrowed rule, if it holds, depends on what each pod requests
 }
 
 // AccessTo returns the access to an eviction.
@@ -149,7 +149,7 @@ func (p *Plan) WhyBarred(q int, governed, lower bool) Breach {
 }
 
 // within returns the first queue on a leaf's side that is over in no asked resource, as a breach of
-// rule 6.
+// the borrowed rule.
 func (p *Plan) within(leaf int) Breach {
 	for _, q := range p.leaf(leaf).side {
 		asked, over := NoResource, false

@@ -16,13 +16,14 @@ import (
 	"example.com/preemption/internal/score"
 )
 
-// A Standing says whether pods are inside the quotas. Rules 5 to 7 pass over a victim that is not:
-// priority protects it. A preemptor that is not needs no claim, so rules 5 and 7 pass over it.
+// A Standing says whether pods are inside the quotas. The claim, borrowed and stay rules pass over a victim
+// that is not: priority protects it. A preemptor that is not needs no claim, so the stay rule passes over it
+// too.
 type Standing uint8
 
 const (
 	InQuota    Standing = iota
-	ByPriority          // it keeps rule 6, or a guaranteed pod that it evicts would reclaim in a cycle
+	ByPriority          // it keeps the borrowed rule, or a guaranteed pod that it evicts would reclaim in a cycle
 	Critical            // it does not: a node needs it
 )
 
@@ -30,11 +31,11 @@ const (
 type Preemptor struct {
 	Queue    int
 	Standing Standing
-	AnyClaim bool    // rules 5 and 7 are off
+	AnyClaim bool    // the claim and stay rules are off
 	Respect  bool    // it violates no PDB
 	Wanted   []int64 // by all members, placed or not
-	// Evictable returns what rule 4 lets it evict in its own queue, nominees included. That takes a
-	// look at every pod there, so it is called only where rule 7 depends on it, and once.
+	// Evictable returns what the priority rule lets it evict in its own queue, nominees included. That takes a
+	// look at every pod there, so it is called only where the stay rule depends on it, and once.
 	Evictable func() []int64
 }
 
@@ -42,7 +43,7 @@ type Preemptor struct {
 type Eviction struct {
 	ID    int32 // the caller's
 	Queue int
-	// Freed is the quota that it frees, by resource. Unit is what rule 6 puts back: the same, or the
+	// Freed is the quota that it frees, by resource. Unit is what the borrowed rule puts back: the same, or the
 	// least that an elastic group runs with.
 	Freed, Unit []int64
 	PDBs        []int32 // from [Plan.AddPDB], once for each running pod that one matches
@@ -103,7 +104,7 @@ type Plan struct {
 	overdrawn int     // charges beyond what the PDBs allow
 }
 
-// A unit stands for the victims that hold the same amounts. Pods come from few templates, so rule 6
+// A unit stands for the victims that hold the same amounts. Pods come from few templates, so the borrowed rule
 // has few of them to look at.
 type unit struct {
 	amounts []int64

@@ -92,7 +92,7 @@ func (p *Plan) Fixes(e *Eviction, b Breach) int64 {
 }
 
 // Bars returns the rule that one more eviction would break for good: more victims only make the
-// breaches of rules 3, 6 and 7 worse.
+// breaches of the minimum, borrowed and stay rules worse.
 func (p *Plan) Bars(e *Eviction) Breach {
 	p.Take(e)
 	defer p.Release(e)
@@ -126,7 +126,7 @@ func (p *Plan) Violates(e *Eviction) bool {
 func (p *Plan) forbids(e *Eviction) Breach {
 	switch {
 	case e.Group != nil && e.Group.lost > e.Group.Surplus:
-		// Rule 3, minimum: pods below it would hold resources without doing any work.
+		// The minimum rule: pods below it would hold resources without doing any work.
 		return Breach{Rule: Minimum, Queue: e.Queue, Resource: NoResource}
 	case e.Leaving || e.Outside:
 		return Breach{}
@@ -172,7 +172,7 @@ func (p *Plan) owedToLimit(q, r int) int64 {
 	return max(excess-p.before.OverLimit(q, r), 0)
 }
 
-// borrowed is rule 6: with the unit put back, it borrows from every queue on its side. So the last
+// borrowed is the borrowed rule: with the unit put back, it borrows from every queue on its side. So the last
 // unit may take its queue below the guarantee; otherwise one large job could keep what it borrowed
 // for ever. No guarantee covers a unit that holds nothing governed, so priority protects that.
 func (p *Plan) borrowed(e *Eviction) Breach {
@@ -190,7 +190,7 @@ func (p *Plan) borrowed(e *Eviction) Breach {
 	return p.protectsOn(p.leaf(e.Queue).side, e.Unit)
 }
 
-// lending is what rule 6 reads.
+// lending is what the borrowed rule reads.
 type lending struct {
 	use, nominated quota.Usage
 	requested      []int64 // by the placed members
@@ -213,7 +213,7 @@ func (l *lending) protectsOn(side []int, unit []int64) Breach {
 	return Breach{}
 }
 
-// protects is rule 6 for one queue and a unit that holds something governed. With the unit put
+// protects is the borrowed rule for one queue and a unit that holds something governed. With the unit put
 // back, the queue has to be over in a resource by which the unit counts, and in an asked one that
 // it holds. A ByPriority preemptor may ask for none of these; then the first condition decides.
 func (l *lending) protects(q int, unit []int64) Breach {
@@ -253,7 +253,7 @@ func (l *lending) Asked(r int) bool { return l.requested[r] > 0 && l.use.Governe
 // WasOver reports whether the running pods of a queue were over its guarantee before the plan.
 func (p *Plan) WasOver(q, r int) bool { return p.before.OverWithout(p.reserved, q, r) > 0 }
 
-// Stays is rule 7: members that would borrow even without every pod of their queue that they may
+// Stays is the stay rule: members that would borrow even without every pod of their queue that they may
 // evict spare the units that it holds within its guarantee. Otherwise a small pod reclaims, a large
 // one of its queue replaces it and borrows, and the other queue does the same, in a cycle.
 func (p *Plan) Stays(unit, members []int64) Breach {

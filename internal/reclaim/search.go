@@ -11,7 +11,7 @@ import (
 //
 // It is a branch and bound. While something is unmet (a resource on the node, the filters, a limit,
 // a claim), some further eviction has to help with it. So the search tries each that does, the most
-// expendable first, and leaves it out of the branches that follow. Rules 3, 6 and 7 and the PDBs
+// expendable first, and leaves it out of the branches that follow. The minimum, borrowed and stay rules and the PDBs
 // only get worse with more victims, so a breach of one ends a branch. The search therefore reaches
 // every plan from which no victim can be spared.
 type Search struct {
