@@ -301,7 +301,8 @@ func (m *commitment) checkProtections(policy BudgetPolicy) {
 			}
 		}
 		if u := c.unitOf[id]; u != nil && e.pod.Required && c.minimumOf(u) > 0 && m.kept(u) > 0 {
-			m.refuse(stepEvict, e.pod, e.pod.NodeName, fmt.Errorf("%w: group %s would run on without it", ErrStale, u.key.objectKey))
+			m.refuse(stepEvict, e.pod, e.pod.NodeName,
+				fmt.Errorf("%w: group %s would run on without it", ErrStale, u.key.objectKey))
 		}
 		if u := c.unitOf[id]; u != nil && !checked[u] {
 			checked[u] = true

@@ -183,7 +183,8 @@ func (c *Cluster) regroup(keys []objectKey, change func()) {
 	// Pods of two priorities tell whether the group has a say in theirs.
 	standing := func(key objectKey) (m [2]membership) {
 		for i, priority := range [...]int32{math.MinInt32, math.MaxInt32} {
-			m[i], _ = c.release.membership(&Pod{Namespace: key.namespace, Group: key.name, Priority: priority}, c.groups)
+			p := &Pod{Namespace: key.namespace, Group: key.name, Priority: priority}
+			m[i], _ = c.release.membership(p, c.groups)
 		}
 		return m
 	}

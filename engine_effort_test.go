@@ -148,7 +148,8 @@ func TestTenantBoundsPrune(t *testing.T) {
 				}
 			}
 			if searched > most {
-				t.Errorf("%s, limited %t: %d nodes searched for three pods, want at most %d", queue, limited, searched, most)
+				t.Errorf("%s, limited %t: %d nodes searched for three pods, want at most %d",
+					queue, limited, searched, most)
 			}
 		}
 	}

@@ -107,12 +107,12 @@ var ErrGangRelease = errors.New("preemption for groups is modelled from release 
 // With [ClusterState.CustomGroups] or tenants, a gang never evicts its own group, takes the place of
 // nominees at the gang's priority, and does not wait on a node that has become infeasible.
 //
-// In a cluster with a [Queue] or an elastic [PodGroup], plans follow the rules and the cost of
-// docs/tenants.md instead, and Trace is not told.
+// In a cluster with a [Queue] or an elastic [PodGroup], plans follow the rules that [Queue]
+// describes instead, and Trace is not told. [LowestCost] in Orders then has a say in how plans rank.
 //
 // Trace is told about the reprieve at a given placement, of which BestPlacement may try several.
 // [BudgetsRespected] looks at the victims in question for the places used. It ignores Victims,
-// Orders, Contrast, Sampling, Extenders, Parallelism and Statuses.
+// Orders (but for that), Contrast, Sampling, Extenders, Parallelism and Statuses.
 //
 // The cluster is left unchanged. An error means that there is no decision.
 //
@@ -132,7 +132,8 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 		return nil, context.Cause(ctx)
 	}
 	if len(g.Members) == 0 {
-		return &GangResult{Gang: g, Release: c.groupRelease(), Outcome: OutcomeFits, Budgets: e.Budgets, Exact: true}, nil
+		r := &GangResult{Gang: g, Release: c.groupRelease(), Outcome: OutcomeFits, Budgets: e.Budgets, Exact: true}
+		return r, nil
 	}
 	if planner == nil {
 		planner = GivenPlacement{}

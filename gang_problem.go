@@ -260,7 +260,8 @@ func (g *gangProblem) addPod(node, i int, x columnar.Resident) {
 // unitOfPod returns a running plain pod as a unit, mostly without reading the pod.
 func (g *gangProblem) unitOfPod(x columnar.Resident, access reclaim.Access) victimset.Unit {
 	c, t := g.query.cluster, g.query.tenancy()
-	u := victimset.Unit{Cost: t.withCost(score.PlanOfPod(x.Priority, x.Start), score.TotalOf(c.engine.table.Cost(x.Ref)))}
+	cost := score.TotalOf(c.engine.table.Cost(x.Ref))
+	u := victimset.Unit{Cost: t.withCost(score.PlanOfPod(x.Priority, x.Start), cost)}
 	queue, governed := c.queueOf(x.Ref)
 	own := access == reclaim.Own || x.Priority >= criticalPriority
 	if !own {

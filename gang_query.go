@@ -46,8 +46,8 @@ func (e *Evaluator) newGangQuery(ctx context.Context, c *Cluster, g *Gang) (*gan
 		return nil, err
 	}
 	q := &gangQuery{
-		Evaluator: e, ctx: ctx, cluster: c, gang: g, preemptor: g.preemptor(), ceiling: ceiling(g.Priority, e.AnyPriority),
-		sorted: sorted, domains: c.domainsFor(g),
+		Evaluator: e, ctx: ctx, cluster: c, gang: g, preemptor: g.preemptor(),
+		ceiling: ceiling(g.Priority, e.AnyPriority), sorted: sorted, domains: c.domainsFor(g),
 	}
 	if c.hasTenants() && e.Trace != nil { // a reprieve is a means there, and may not be the plan
 		untraced := *e

@@ -61,7 +61,8 @@ func (g *gangProblem) findRepulsions() error {
 func (g *gangProblem) addRepulsion(kind []int, c *conflicts, term *podTerm) {
 	members := g.query.gang.Members
 	r := repulsion{
-		kind: kind[0], rival: none, room: int64(len(kind)), conflicts: c, term: term, nodes: make([][]int, len(c.counts)),
+		kind: kind[0], rival: none, room: int64(len(kind)),
+		conflicts: c, term: term, nodes: make([][]int, len(c.counts)),
 	}
 	if term != nil && c.perNode() && term.matches(members[r.kind]) {
 		r.room = 1

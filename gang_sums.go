@@ -159,7 +159,8 @@ func (q *gangQuery) newGangSums() *gangSums {
 	}
 	s := &gangSums{gangQuery: q, bounds: q.tenancy().newBounds(everybody, true, nil, nil), others: len(q.gang.Members)}
 	demands := s.bounds.demands
-	s.onNode, s.inDomain, s.available = make([]supply, len(demands)), make([]supply, len(demands)), make([]int64, len(demands))
+	s.onNode, s.inDomain = make([]supply, len(demands)), make([]supply, len(demands))
+	s.available = make([]int64, len(demands))
 	for _, d := range demands {
 		s.least = append(s.least, q.gang.least(func(m *Pod) int64 { return e.amount(m, d.Dim) }))
 	}

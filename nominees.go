@@ -48,7 +48,8 @@ func (c *Cluster) crowdedOut(n *Node, newcomers, holding, yielding []*Pod) (disp
 	if len(yielding) == 0 {
 		return nil
 	}
-	running := slices.DeleteFunc(slices.Clone(c.PodsOn(n)), func(p *Pod) bool { return p.Termination != NotTerminating })
+	terminating := func(p *Pod) bool { return p.Termination != NotTerminating }
+	running := slices.DeleteFunc(slices.Clone(c.PodsOn(n)), terminating)
 	staying := slices.Concat(running, newcomers, holding)
 	yielding = slices.Clone(yielding)
 	c.sortNominees(yielding)

@@ -204,7 +204,9 @@ func MinRunTime(now time.Time, atLeast time.Duration) func(*Pod, *Victim, *Node)
 		if !v.GroupStart.IsZero() {
 			return !young(v.GroupStart)
 		}
-		return !slices.ContainsFunc(v.Pods, func(p *Pod) bool { return p.Termination == NotTerminating && young(p.Start) })
+		return !slices.ContainsFunc(v.Pods, func(p *Pod) bool {
+			return p.Termination == NotTerminating && young(p.Start)
+		})
 	}
 }
 

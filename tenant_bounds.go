@@ -221,7 +221,8 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 			continue
 		}
 		p := c.pods.at(id).pod
-		item := boundItem{b.withCost(score.PlanOfPod(p.Priority, startOf(p.Start)), score.TotalOf(p.Cost)), access, none, none}
+		cost := b.withCost(score.PlanOfPod(p.Priority, startOf(p.Start)), score.TotalOf(p.Cost))
+		item := boundItem{cost, access, none, none}
 		if c.isLeaving(id) {
 			item.cost = score.Free
 		}

@@ -37,14 +37,16 @@ func TestLastCheckDropsWrongPlans(t *testing.T) {
 	} {
 		drops := 0
 		ctx := dropped.Watch(t.Context(), func(string, string) { drops++ })
-		e, pod := &Evaluator{Budgets: BudgetsRespected}, &Pod{Name: "new", Priority: 1, Requests: Resources{"gpu": x.gpus}}
+		e := &Evaluator{Budgets: BudgetsRespected}
+		pod := &Pod{Name: "new", Priority: 1, Requests: Resources{"gpu": x.gpus}}
 
 		single, err := e.newQuery(c, pod, false)
 		if err != nil {
 			t.Fatal(err)
 		}
 		single.tenants = e.newArbiter(ctx, c, pod)
-		if passes, err := single.passes(&Candidate{Node: c.nodes[0], Victims: []*Victim{x.victim}}, nil); passes != x.passes || err != nil {
+		candidate := &Candidate{Node: c.nodes[0], Victims: []*Victim{x.victim}}
+		if passes, err := single.passes(candidate, nil); passes != x.passes || err != nil {
 			t.Errorf("%s, for a pod: passes %t, %v", x.name, passes, err)
 		}
 

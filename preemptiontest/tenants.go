@@ -35,7 +35,9 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 		k.nodes[i] = a.Node
 	}
 	k.cleared = slices.DeleteFunc(slices.Clone(r.ClearNominations), func(p *preemption.Pod) bool {
-		return slices.ContainsFunc(r.Assignments, func(a preemption.Assignment) bool { return a.Pod == p && a.Node == nil })
+		return slices.ContainsFunc(r.Assignments, func(a preemption.Assignment) bool {
+			return a.Pod == p && a.Node == nil
+		})
 	})
 	k.checkReady(r)
 	if r.Outcome == preemption.OutcomeWaiting {

@@ -85,7 +85,9 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 // tenants and the evaluator asks for the cost first.
 func gangOrders(e *preemption.Evaluator, hasTenants bool) []preemption.Order {
 	cost, top := preemption.LowestCost, preemption.LowestHighestPriority
-	first := slices.IndexFunc(e.Orders, func(o preemption.Order) bool { return o.Name == cost.Name || o.Name == top.Name })
+	first := slices.IndexFunc(e.Orders, func(o preemption.Order) bool {
+		return o.Name == cost.Name || o.Name == top.Name
+	})
 	if hasTenants && first >= 0 && e.Orders[first].Name == cost.Name {
 		return slices.Insert(preemption.DefaultOrders(), 1, cost)
 	}

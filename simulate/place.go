@@ -32,7 +32,9 @@ func hasOwnRules(state preemption.ClusterState) bool {
 
 // clearedBy returns the nominations that a pod clears on the node chosen for it. The decision lists those of
 // its own node, so another node needs another question if nominees are concerned.
-func (s *Simulation) clearedBy(e preemption.Evaluator, r *preemption.Result, n *preemption.Node) ([]*preemption.Pod, error) {
+func (s *Simulation) clearedBy(
+	e preemption.Evaluator, r *preemption.Result, n *preemption.Node,
+) ([]*preemption.Pod, error) {
 	concerned := len(r.ClearNominations) > 0 || s.sparesNominees && s.cluster.Displaces(n, r.Preemptor)
 	if n == r.Node || !concerned {
 		return r.ClearNominations, nil

@@ -75,6 +75,7 @@ func TestLargeElasticGroupShrinksInsteadOfEnding(t *testing.T) {
 	search := reclaim.Search{Plan: plan, Cluster: room, Room: room}
 	search.Minimize()
 	if group.End.Taken() || len(plan.Evictions) != pods/2 {
-		t.Errorf("the group ends: %t, and there are %d evictions; want half of its pods", group.End.Taken(), len(plan.Evictions))
+		t.Errorf("the group ends: %t, and there are %d evictions; want half of its pods",
+			group.End.Taken(), len(plan.Evictions))
 	}
 }

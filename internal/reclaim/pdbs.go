@@ -28,9 +28,10 @@ func (s *Search) pdbsAllow(list []*Eviction, frees func(*Eviction) int64, missin
 	}
 	s.spend(len(list))
 	slices.SortStableFunc(guarded, func(a, b *Eviction) int { return cmp.Compare(frees(b), frees(a)) })
+	byAllowed := func(a, b int32) int { return cmp.Compare(s.Plan.allowed[a], s.Plan.allowed[b]) }
 	charged := make(map[int32]int64)
 	for _, e := range guarded {
-		tightest := slices.MinFunc(e.PDBs, func(a, b int32) int { return cmp.Compare(s.Plan.allowed[a], s.Plan.allowed[b]) })
+		tightest := slices.MinFunc(e.PDBs, byAllowed)
 		charged[tightest]++
 		if charged[tightest] <= s.Plan.allowed[tightest] {
 			missing = score.Saturated(missing, -frees(e))

@@ -86,7 +86,8 @@ func (s *Search) clearings() (list []clearing, books *ledger) {
 			for _, loan := range s.request.Quota.Loans(unit) {
 				if numbers[loan.Account] == 0 {
 					numbers[loan.Account], c.takes = len(books.over), append(c.takes, 0)
-					books.over, books.weight = append(books.over, -loan.Lent), append(books.weight, 1/float64(loan.Worker))
+					books.over = append(books.over, -loan.Lent)
+					books.weight = append(books.weight, 1/float64(loan.Worker))
 				}
 				c.takes[numbers[loan.Account]] += loan.Amount
 			}

@@ -65,7 +65,8 @@ func BenchmarkSecondRole(b *testing.B) {
 	for _, nodes := range list(600, 2000) {
 		c := fixture.NewCluster(b, lentOut(manyMachines(nodes, 16), int64(4*nodes), int64(4*nodes), 1))
 		job := func(servers int) *preemption.Gang {
-			return gang("job", 0, append(role(servers, "server", gpus(4), nil), role(nodes/4, "worker", gpus(8), nil)...)...)
+			return gang("job", 0, append(role(servers, "server", gpus(4), nil),
+				role(nodes/4, "worker", gpus(8), nil)...)...)
 		}
 		for _, planner := range bothPlanners {
 			b.Run(fmt.Sprintf("%d/%T", nodes, planner), func(b *testing.B) {
@@ -88,7 +89,8 @@ func BenchmarkBestVictimsByCost(b *testing.B) {
 		{"its parent's guarantee", "ads", 400, 4, 396},
 	} {
 		s := state{Nodes: manyMachines(200, 1), Queues: list(queue("ml", gpus(guarantees.parent)),
-			below("ml", queue("ads", gpus(guarantees.team))), below("ml", queue("lab", gpus(guarantees.sibling))), queue("web", nil))}
+			below("ml", queue("ads", gpus(guarantees.team))),
+			below("ml", queue("lab", gpus(guarantees.sibling))), queue("web", nil))}
 		s.Pods = slices.Concat(onEach(s.Nodes, 2, guarantees.small, 0, gpus(1)), onEach(s.Nodes, 3, "web", 0, gpus(2)))
 		for i, p := range s.Pods {
 			p.Cost = p.Requests[gpu] * int64(120+i*7919%3600)

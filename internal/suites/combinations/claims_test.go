@@ -29,7 +29,8 @@ func TestOwnGuaranteeIsEnoughToReclaim(t *testing.T) {
 
 func TestSiblingThatSharesNodesDoesNotBlockAGuarantee(t *testing.T) {
 	s := state{Nodes: manyMachines(12, 1), Queues: list(
-		queue("ml", gpus(16)), below("ml", queue("ads", gpus(8))), below("ml", queue("lab", gpus(8))), queue("spare", nil),
+		queue("ml", gpus(16)), below("ml", queue("ads", gpus(8))), below("ml", queue("lab", gpus(8))),
+		queue("spare", nil),
 	)}
 	s.Pods = slices.Concat(onEach(s.Nodes, 4, "lab", 0, gpus(1)), onEach(s.Nodes, 4, "spare", 0, gpus(1)))
 	answers := askEveryWay(t, byDefault, cluster(t, s), pod("train", "ads", "", 100, gpus(8)))
@@ -83,5 +84,6 @@ func TestOnePodDoesNotPayForALoweredLimit(t *testing.T) {
 
 func TestLimitOfZeroAdmitsNobody(t *testing.T) {
 	c := cluster(t, overLimit(0))
-	want(t, "outcome", askPod(t, byDefault, c, pod("urgent", "ads", "", 100, gpus(1))).Outcome, preemption.OutcomeUnhelpful)
+	want(t, "outcome", askPod(t, byDefault, c, pod("urgent", "ads", "", 100, gpus(1))).Outcome,
+		preemption.OutcomeUnhelpful)
 }

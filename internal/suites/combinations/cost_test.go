@@ -42,8 +42,10 @@ func TestCheapReplicasAreNotTakenBeyondTheirPDB(t *testing.T) {
 	}
 	c := cluster(t, padded("lab", state{
 		Nodes: machines("a1"), Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
-		Pods:              append(replicas, costing(100, pods(4, "batch", "lab", "a1", 0, gpus(1)))...),
-		DisruptionBudgets: list(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "web", Selector: selecting(replicas[0]), Allowed: 1}),
+		Pods: append(replicas, costing(100, pods(4, "batch", "lab", "a1", 0, gpus(1)))...),
+		DisruptionBudgets: list(&preemption.PodDisruptionBudget{
+			Namespace: "ns", Name: "web", Selector: selecting(replicas[0]), Allowed: 1,
+		}),
 	}))
 	wantDeleted(t, askEveryWay(t, byCost, c, pod("train", "ads", "", 0, gpus(3))), "batch", "batch", "replica")
 }

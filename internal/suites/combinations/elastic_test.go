@@ -69,7 +69,8 @@ func TestCommitKeepsTheRequiredPodOfAGroupThatHasGrown(t *testing.T) {
 func TestSimulationKeepsAGangsRequiredMember(t *testing.T) {
 	s := rayJob(4, 0)
 	s.Pods = nil
-	job := gang("ray", 0, append(list(pod("head", "lab", "", 0, size(0, 90))), pods(2, "worker", "lab", "", 0, size(2, 24))...)...)
+	job := gang("ray", 0, append(list(pod("head", "lab", "", 0, size(0, 90))),
+		pods(2, "worker", "lab", "", 0, size(2, 24))...)...)
 	job.MinCount, job.Required = 2, 1
 	r := settle(t, simulate.World{
 		Cluster: cluster(t, s), Gangs: list(job),
@@ -89,7 +90,8 @@ func TestYoungWorkerDoesNotKeepAnOldJobFromEnding(t *testing.T) {
 	e := preemption.Evaluator{Eligible: preemption.MinRunTime(noon, time.Hour)}
 	withOldPods := func(old int) *preemption.Cluster {
 		s := state{
-			Nodes: machines("a1"), PodGroups: list(group("job", 2)), Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
+			Nodes: machines("a1"), PodGroups: list(group("job", 2)),
+			Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
 			Pods: inGroup("job", append(startedAgo(24*time.Hour, pods(old, "old", "lab", "a1", 0, gpus(2))),
 				startedAgo(time.Minute, pods(4-old, "young", "lab", "a1", 0, gpus(2)))...)...),
 		}

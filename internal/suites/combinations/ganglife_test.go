@@ -68,7 +68,8 @@ func TestMemberThatIsLeftOutLosesItsNomination(t *testing.T) {
 	job.MinCount = 1
 	for _, planner := range bothPlanners {
 		c := cluster(t, state{CustomGroups: true, Nodes: machines("a1", "a2", "b1"), Pods: append(slices.Clone(members),
-			pod("top1", "", "a1", 999, gpus(8)), pod("top2", "", "a2", 999, gpus(8)), pod("low", "", "b1", 0, gpus(8)))})
+			pod("top1", "", "a1", 999, gpus(8)), pod("top2", "", "a2", 999, gpus(8)),
+			pod("low", "", "b1", 0, gpus(8)))})
 		r := askGang(t, byDefault, c, job, planner)
 		want(t, "plan", nodesOf(r.Assignments), "b1 -")
 		commitGang(t, c, r)
@@ -107,8 +108,10 @@ func TestMinimumIsReadyWhileTheRestPreempts(t *testing.T) {
 
 func TestNobodyIsReadyWithoutTheMinimum(t *testing.T) {
 	for name, change := range map[string]func(*state, *preemption.Gang){
-		"all are needed":    func(_ *state, g *preemption.Gang) { g.MinCount = 0 },
-		"one node is empty": func(s *state, _ *preemption.Gang) { s.Pods = append(s.Pods, pod("b", "", "b2", 0, gpus(8))) },
+		"all are needed": func(_ *state, g *preemption.Gang) { g.MinCount = 0 },
+		"one node is empty": func(s *state, _ *preemption.Gang) {
+			s.Pods = append(s.Pods, pod("b", "", "b2", 0, gpus(8)))
+		},
 		"the required member has to wait": func(_ *state, g *preemption.Gang) {
 			g.Required, g.Members[0].NodeSelector = 1, map[string]string{"host": "b3"}
 		},
@@ -123,7 +126,8 @@ func TestNobodyIsReadyWithoutTheMinimum(t *testing.T) {
 		s, job := twoOfThree()
 		change(&s, job)
 		for _, planner := range bothPlanners {
-			if r := askGang(t, byDefault, cluster(t, s), job, planner); r.Outcome != preemption.OutcomePreempt || r.Ready != nil {
+			r := askGang(t, byDefault, cluster(t, s), job, planner)
+			if r.Outcome != preemption.OutcomePreempt || r.Ready != nil {
 				t.Errorf("%s, %T: %s", name, planner, r.Explain())
 			}
 		}

@@ -55,7 +55,8 @@ func TestWholeGuaranteesAreSeldomMissed(t *testing.T) {
 		for k := range clusters {
 			nodes, sizes := 16<<(k%4), list(list[int64](1), list[int64](1, 2, 4, 8))[k/12%2]
 			c := cluster(t, sharedByBorrowers(uint64(k/24), nodes, 2<<(k/4%3), sizes...))
-			r, err := byDefault.PreemptGroup(fixture.Strict(t), c, gang("job", 0, role(nodes/2, "w", gpus(8), nil)...), planner)
+			job := gang("job", 0, role(nodes/2, "w", gpus(8), nil)...)
+			r, err := byDefault.PreemptGroup(fixture.Strict(t), c, job, planner)
 			if err != nil {
 				t.Fatal(err)
 			}

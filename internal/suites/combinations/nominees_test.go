@@ -78,7 +78,8 @@ func TestMoreImportantNomineeKeepsTheGuarantee(t *testing.T) {
 
 func TestBorrowingNomineeYieldsAParentsLimit(t *testing.T) {
 	s := borrowingNominee(0, "a2")
-	s.Queues = append(list(&preemption.Queue{Name: "ml", Limit: gpus(8)}), below("ml", s.Queues[0]), below("ml", s.Queues[1]))
+	s.Queues = append(list(&preemption.Queue{Name: "ml", Limit: gpus(8)}),
+		below("ml", s.Queues[0]), below("ml", s.Queues[1]))
 	c, train := cluster(t, s), pod("train", "ads", "", 0, gpus(8))
 	want(t, "place", placeEveryWay(t, byDefault, c, train), "a2 clears big")
 	if err := c.Commit(askPod(t, byDefault, c, train)); err != nil {

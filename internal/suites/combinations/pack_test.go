@@ -40,13 +40,16 @@ func TestPodGoesToTheFullestNodeThatTakesIt(t *testing.T) {
 		want(t, "nominated", placeEveryWay(t, packing, c, nominee("new", "", "b1", 0, gpus(3))), "b1")
 
 		known := packing
-		known.Statuses = func(n *preemption.Node) (preemption.Status, bool) { return preemption.Status{}, n.Name == "b1" }
+		known.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
+			return preemption.Status{}, n.Name == "b1"
+		}
 		want(t, "with Statuses", askPod(t, known, c, pod("new", "", "", 0, gpus(3))).Node.Name, "b2")
 	}
 }
 
 func TestGangIsPacked(t *testing.T) {
-	empty, workers := cluster(t, state{Nodes: manyMachines(8, 8)}), gang("job", 0, pods(8, "w", "", "", 0, size(1, 10))...)
+	empty := cluster(t, state{Nodes: manyMachines(8, 8)})
+	workers := gang("job", 0, pods(8, "w", "", "", 0, size(1, 10))...)
 	wantNodes(t, packing, empty, workers, "n0 n0 n0 n0 n0 n0 n0 n0")
 	want(t, "without Pack", nodesOf(askGang(t, byDefault, empty, workers, nil).Assignments), "n0 n1 n2 n3 n4 n5 n6 n7")
 

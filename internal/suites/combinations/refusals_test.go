@@ -75,7 +75,9 @@ func TestSumsRefuseAHopelessGang(t *testing.T) {
 		t.Run(h.name, func(t *testing.T) {
 			c, e, asked := cluster(t, h.state), h.evaluator, map[*preemption.Node]bool{}
 			e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
-				asked[n] = asked[n] || v.Pods[0].Queue == "lab"
+				if v.Pods[0].Queue == "lab" {
+					asked[n] = true
+				}
 				return true
 			}
 			for _, planner := range bothPlanners {
@@ -85,8 +87,8 @@ func TestSumsRefuseAHopelessGang(t *testing.T) {
 				}
 				wantProved(t, r, h.reason)
 			}
-			if searched := len(slices.DeleteFunc(slices.Clone(c.Nodes()), func(n *preemption.Node) bool { return !asked[n] })); searched > 32 {
-				t.Errorf("victims on %d of %d nodes were looked at", searched, nodes)
+			if len(asked) > 32 {
+				t.Errorf("victims on %d of %d nodes were looked at", len(asked), nodes)
 			}
 			if r, err := h.evaluator.PreemptGroup(t.Context(), c, h.gang(h.workers-1), nil); err != nil ||
 				(r.Outcome == preemption.OutcomeUnhelpful) != (h.workers == 16) {
@@ -115,7 +117,8 @@ func TestRefusalThatIsNotProvedIsCutShort(t *testing.T) {
 		role(1, "a", gpus(1), nil), role(1, "b", gpus(1), avoids("a", "zone")), role(2, "c", gpus(1), apart))...)
 	for _, planner := range bothPlanners {
 		r := askGang(t, byDefault, c, job, planner)
-		if r.Outcome != preemption.OutcomeUnhelpful || r.Exact || !r.CutShort || !strings.Contains(r.Reason, "cut short") {
+		if r.Outcome != preemption.OutcomeUnhelpful || r.Exact || !r.CutShort ||
+			!strings.Contains(r.Reason, "cut short") {
 			t.Errorf("%T: exact %t, cut short %t: %s", planner, r.Exact, r.CutShort, r.Reason)
 		}
 	}

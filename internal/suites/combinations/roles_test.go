@@ -95,7 +95,8 @@ func TestRolesThatAvoidEachOthersZone(t *testing.T) {
 	for _, owner := range list(0, 1) {
 		terms := make([]*preemption.Constraints, 2)
 		terms[owner] = avoids(list("worker", "launcher")[owner], "zone")
-		job := gang("job", 10, append(role(1, "launcher", size(0, 1), terms[0]), role(2, "worker", gpus(8), terms[1])...)...)
+		job := gang("job", 10, append(role(1, "launcher", size(0, 1), terms[0]),
+			role(2, "worker", gpus(8), terms[1])...)...)
 		wantPlan(t, s, job, 3, 16, bothPlanners...)
 	}
 }

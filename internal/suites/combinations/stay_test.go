@@ -24,7 +24,8 @@ func TestBorrowerDoesNotDisplaceAGuaranteedPodOfItsQueue(t *testing.T) {
 func TestNominatedPreemptorStillReplacesAPodOfItsQueue(t *testing.T) {
 	large := nominee("large", "ads", "a1", 100, gpus(8))
 	c := cluster(t, state{
-		Nodes: machines("a1"), Queues: list(queue("ads", gpus(8))), Pods: list(pod("small", "ads", "a1", 0, gpus(2)), large),
+		Nodes: machines("a1"), Queues: list(queue("ads", gpus(8))),
+		Pods: list(pod("small", "ads", "a1", 0, gpus(2)), large),
 	})
 	wantDeleted(t, askEveryWay(t, byDefault, c, large), "small")
 }

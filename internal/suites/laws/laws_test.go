@@ -188,7 +188,8 @@ func (x *trial) loses(got, known answer) bool {
 	vetoedAlone := func(v *preemption.Victim) bool {
 		return !x.Evaluator.Accept(x.Pod, v.Nodes[0], []*preemption.Victim{v}).Fits()
 	}
-	if !got.cutShort || strings.Contains(got.reason, "Accept refused") && !slices.ContainsFunc(known.victims, vetoedAlone) {
+	if !got.cutShort ||
+		strings.Contains(got.reason, "Accept refused") && !slices.ContainsFunc(known.victims, vetoedAlone) {
 		return true
 	}
 	if !slices.Contains(rareSeeds, x.seed) { // these were chosen for being cut short
@@ -288,7 +289,8 @@ func TestPodFindsWhatAGangOfOneDoes(t *testing.T) {
 		elastic := gangOfOne(x.Pod)
 		for i := range 2 {
 			optional := x.Pod.Clone()
-			optional.Name, optional.UID, optional.NominatedNode = fmt.Sprint("optional", i), fmt.Sprint("optional", i), ""
+			name := fmt.Sprint("optional", i)
+			optional.Name, optional.UID, optional.NominatedNode = name, name, ""
 			elastic.Members, elastic.MinCount = append(elastic.Members, optional), 1
 		}
 		if r := x.plan(c, elastic, preemption.BestPlacement{}); x.loses(ofGang(r), ofGang(gang)) {

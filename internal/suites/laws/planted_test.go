@@ -147,7 +147,8 @@ func (p *plot) fitQueues() {
 	}
 	p.state.Queues = append(p.state.Queues, home)
 	for _, name := range []string{"b0", "b1", "b2"} {
-		p.state.Queues = append(p.state.Queues, &preemption.Queue{Name: name, Guarantee: gpus(max(keeps[name]-slack, 0))})
+		p.state.Queues = append(p.state.Queues,
+			&preemption.Queue{Name: name, Guarantee: gpus(max(keeps[name]-slack, 0))})
 	}
 	if p.has("a sibling borrows", 3) {
 		home.Parent, p.state.Queues[1].Parent = "department", "department"
@@ -169,7 +170,8 @@ func (p *plot) fitProtections() {
 				pdb.Allowed++
 			}
 		}
-		p.state.DisruptionBudgets, p.evaluator.Budgets = append(p.state.DisruptionBudgets, pdb), preemption.BudgetsRespected
+		p.state.DisruptionBudgets = append(p.state.DisruptionBudgets, pdb)
+		p.evaluator.Budgets = preemption.BudgetsRespected
 	}
 	if p.has("Eligible", 4) {
 		p.evaluator.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
