@@ -18,8 +18,8 @@ var (
 	weights = [...]int64{1, 3}
 )
 
-// job is the size of all pods: one GPU, with little enough beside it that any GPU can be used.
-var job = trace.Pod{QoS: "BE", GPU: 1000, CPU: 2000, Memory: 8 << 30}
+// oneGPU is the size of all pods: one GPU, with little enough beside it that any GPU can be used.
+var oneGPU = trace.Pod{QoS: "BE", GPU: 1000, CPU: 2000, Memory: 8 << 30}
 
 // shareFairly lets the second team submit as many pods as the first, which uses every GPU, and
 // simulates until nothing more happens. Evicted pods are created again, so the demand stays the
@@ -34,9 +34,9 @@ func shareFairly(ctx context.Context, count int) ([]*preemption.Queue, *simulate
 	var capacity int64
 	for _, n := range trace.Sample(nodes, count) {
 		state.Nodes, capacity = append(state.Nodes, n.Object()), capacity+n.GPU
-		for range n.GPU / job.GPU {
+		for range n.GPU / oneGPU.GPU {
 			name := fmt.Sprint("pod-", len(pending))
-			running, rival := newPod(rivals[0], name, &job), newPod(rivals[1], name, &job)
+			running, rival := newPod(rivals[0], name, &oneGPU), newPod(rivals[1], name, &oneGPU)
 			running.NodeName, running.Owner = n.Name, preemption.Owner{Kind: "Job", Name: name}
 			rival.Owner = running.Owner
 			state.Pods, pending = append(state.Pods, running), append(pending, rival)

@@ -9,6 +9,10 @@
 //	go run ./examples/tenants
 //	go run ./examples/tenants -nodes 200
 //
+// With -batch, a batch scheduler plays the trace's GPU pods over days, on 20 nodes unless -nodes is
+// given. It prints the work lost and the time waited, with the defaults and with each choice of
+// docs/batch-scheduler.md. The scheduler is in scheduler.go.
+//
 // With -fair, two teams of weights 1 and 3 compete with pods of one GPU, and end at their fair
 // shares. That simulates every scheduling cycle, so it takes 100 nodes unless -nodes is given.
 //
@@ -35,7 +39,7 @@ func main() {
 	os.Exit(code)
 }
 
-const traceNodes, fairNodes = 1523, 100
+const traceNodes, fairNodes, batchNodes = 1523, 100, 20
 
 // run returns the exit code: 0, 1 if something failed, 2 for wrong arguments.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
@@ -43,6 +47,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.SetOutput(io.Discard)
 	nodes := flags.Int("nodes", traceNodes, "how many of the trace's `nodes` to use, evenly taken from the list")
 	fair := flags.Bool("fair", false, "divide the GPUs between two teams of weights 1 and 3, on 100 nodes by default")
+	batch := flags.Bool("batch", false, "play days of jobs through a batch scheduler, on 20 nodes by default")
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -54,6 +59,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	case err != nil:
 	case flags.NArg() > 0:
 		err = fmt.Errorf("unexpected argument %q", flags.Arg(0))
+	case *fair && *batch:
+		err = errors.New("-fair and -batch are different scenes: choose one")
 	case *nodes < 1 || *nodes > traceNodes:
 		err = fmt.Errorf("-nodes %d: the trace has 1 to %d", *nodes, traceNodes)
 	}
@@ -61,12 +68,17 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "tenants:", err, "(-h lists the flags)")
 		return 2
 	}
-	scene := play
-	if *fair {
-		scene = playFair
-		if flags.NFlag() == 1 { // there is no -nodes
-			*nodes = fairNodes
-		}
+	scene, usual := play, traceNodes
+	switch {
+	case *fair:
+		scene, usual = playFair, fairNodes
+	case *batch:
+		scene, usual = playAllJobs, batchNodes
+	}
+	given := false
+	flags.Visit(func(f *flag.Flag) { given = given || f.Name == "nodes" })
+	if !given {
+		*nodes = usual
 	}
 	if err := scene(ctx, *nodes, stdout); err != nil {
 		fmt.Fprintln(stderr, "tenants:", err)
