@@ -52,6 +52,12 @@ func (q *gangQuery) newResult(o Outcome, reason string) *GangResult {
 	return r
 }
 
+// Why a member is not placed although it is not the one that lacks room.
+const (
+	reasonRequiredMember = "a required member finds no room"
+	reasonTooFewOthers   = "too few others find room"
+)
+
 // refuse says in a result that too few members could be placed, why each was not, and how sure that is.
 func (q *gangQuery) refuse(r *GangResult, p *gangPlan) {
 	r.Nomination, r.Exact = ClearNomination, p.exact
@@ -59,9 +65,9 @@ func (q *gangQuery) refuse(r *GangResult, p *gangPlan) {
 		if n == nil {
 			r.Assignments[i].Reason = p.reasons[i]
 		} else if p.placed() >= p.gang.minCount() {
-			r.Assignments[i].Reason = "a required member finds no room"
+			r.Assignments[i].Reason = reasonRequiredMember
 		} else {
-			r.Assignments[i].Reason = "too few others find room"
+			r.Assignments[i].Reason = reasonTooFewOthers
 		}
 	}
 

@@ -103,7 +103,21 @@ func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
 			text += "; " + more
 		}
 	}
-	return finding{c.refusal(unschedulable(text)), provedBest}, t.Err()
+	return finding{c.refusalBecauseOf(member, unschedulable(text)), provedBest}, t.Err()
+}
+
+// refusalBecauseOf gives the status to one member and those like it. Other members may well have room.
+func (q *gangQuery) refusalBecauseOf(member int, status Status) *gangPlan {
+	p, others := q.refusal(status), reasonTooFewOthers
+	if member < q.gang.Required {
+		others = reasonRequiredMember
+	}
+	for i, kind := range q.sorted.alike {
+		if kind != q.sorted.alike[member] {
+			p.reasons[i] = others
+		}
+	}
+	return p
 }
 
 // missingClaim says why the members cannot reclaim from the first queue that has borrowed, if they cannot. The

@@ -27,7 +27,7 @@ import (
 func TestBestPlacementIsBest(t *testing.T) {
 	t.Parallel()
 	count := make(map[string]int)
-	rounds := size.Of(400, 3000)
+	rounds := size.Of(600, 3000)
 	fixture.ForGangs(t, rounds, func(t fixture.Failer, w *world.World, c *preemption.Cluster, g *preemption.Gang) {
 		e := fixture.GangEvaluator(w)
 		r, err := e.PreemptGroup(fixture.Strict(t), c, g, preemption.BestPlacement{})
@@ -564,18 +564,20 @@ func TestGangTraceOfViolators(t *testing.T) {
 	}
 }
 
-// A given placement is known to be the best where it places all with no pod evicted, and
-// nowhere else.
+// A given placement is known to be the best where it places all with no pod evicted. Its refusal
+// is known to be right only if a count of the resources proves it.
 func TestGivenPlacementIsExactWhereNothingGoes(t *testing.T) {
 	for name, test := range map[string]struct {
 		cpu   int64 // of the node, of which a pod of lower priority has one
 		min   int
 		want  preemption.Outcome
 		exact bool
+		ports []preemption.HostPort // of each member
 	}{
-		"all fit":               {3, 2, preemption.OutcomeFits, true},
-		"one fits with no loss": {2, 1, preemption.OutcomePreempt, false},
-		"none of two fits":      {0, 1, preemption.OutcomeUnhelpful, false},
+		"all fit":               {3, 2, preemption.OutcomeFits, true, nil},
+		"one fits with no loss": {2, 1, preemption.OutcomePreempt, false, nil},
+		"none of two fits":      {0, 1, preemption.OutcomeUnhelpful, true, nil},
+		"both want one port":    {3, 2, preemption.OutcomeUnhelpful, false, []preemption.HostPort{{Port: 80}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			one := preemption.Resources{preemption.CPU: 1}
@@ -588,7 +590,7 @@ func TestGivenPlacementIsExactWhereNothingGoes(t *testing.T) {
 			g := &preemption.Gang{Namespace: "d", Name: "gang", Priority: 10, MinCount: test.min}
 			for _, m := range []string{"m0", "m1"} {
 				g.Members = append(g.Members, &preemption.Pod{
-					Namespace: "d", Name: m, UID: m, Priority: 10, Requests: one,
+					Namespace: "d", Name: m, UID: m, Priority: 10, Requests: one, HostPorts: test.ports,
 				})
 			}
 			r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
