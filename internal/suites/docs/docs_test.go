@@ -51,6 +51,29 @@ func TestSnippetsAreCompiled(t *testing.T) {
 	}
 }
 
+// A block marked "output" is an excerpt of the output comment of an example, which go test checks.
+func TestOutputsAreReal(t *testing.T) {
+	var outputs []string
+	for _, code := range texts(t, ".go") {
+		for _, comment := range regexp.MustCompile(`// Output:\n((?:\t//.*\n)+)`).FindAllStringSubmatch(code, -1) {
+			outputs = append(outputs, squeeze(strings.ReplaceAll(comment[1], "\t//", "")))
+		}
+	}
+	blocks := 0
+	for page, text := range texts(t, ".md") {
+		for _, block := range regexp.MustCompile("(?s)```output\n(.*?)```").FindAllStringSubmatch(text, -1) {
+			blocks++
+			want := squeeze(block[1])
+			if !slices.ContainsFunc(outputs, func(output string) bool { return strings.Contains(output, want) }) {
+				t.Errorf("%s: no example prints this:\n%s", page, block[1])
+			}
+		}
+	}
+	if blocks == 0 {
+		t.Error("no page has a block of output, but the walk-through should")
+	}
+}
+
 func TestLinksResolve(t *testing.T) {
 	pages := texts(t, ".md")
 	for page, text := range pages {
