@@ -9,28 +9,62 @@
 // priority of the most important victim, the smallest sum of priorities, the
 // fewest pods, and the latest start.
 //
-// # Where to start
+// # The loop
 //
-// Fill a [ClusterState] with [Node], [Pod] and [PodDisruptionBudget] values,
-// index it with [NewCluster], and ask an [Evaluator]. [Evaluator.Preempt] makes
-// the decision. [Evaluator.Examine] makes the same one and keeps every node's
-// result for [Examination.Explain]. [Evaluator.PreemptGroup] decides for a gang.
-// With a [Queue] for each tenant, all three also reclaim borrowed quota and keep limits.
+// Fill a [ClusterState] with [Node], [Pod] and [PodDisruptionBudget] values, and
+// index it once with [NewCluster]. Keep the cluster up to date with methods such
+// as [Cluster.UpdatePod]. Then ask an [Evaluator] about each pending pod:
 //
-// The steps are also functions of their own:
+//	var evaluator preemption.Evaluator // the zero value follows kube-scheduler
+//	for _, pod := range pending {
+//		result, err := evaluator.Preempt(ctx, cluster, pod)
+//		if err != nil {
+//			return err
+//		}
+//		// Record the decision, so that the next one does not use the same room.
+//		if err := cluster.Commit(result); err != nil {
+//			return err
+//		}
+//		switch result.Outcome {
+//		case preemption.OutcomeFits:
+//			bind(pod, result.Node) // and give the bound pod to cluster.UpdatePod
+//		case preemption.OutcomePreempt:
+//			evict(result.Delete) // and call cluster.RemovePod when a victim is gone
+//		}
+//	}
+//
+// The package only decides: bind and evict are your calls to the API server. A
+// pod that has preempted stays pending. Its outcome is [OutcomeWaiting] while its
+// victims terminate, and [OutcomeFits] once they are gone. The example "Cycles"
+// plays this through.
+//
+// # The API by task
+//
+//   - To decide for a pod, call [Evaluator.Preempt] and [Cluster.Commit].
+//   - To learn why, call [Evaluator.Examine] and [Examination.Explain].
+//   - To decide for pods that only run together, describe them as a [Gang], and
+//     call [Evaluator.PreemptGroup] and [Cluster.CommitGroup].
+//   - To share the cluster between teams, give each a [Queue].
+//   - To evict a job whole, or shrink it to a minimum, give it a [PodGroup].
+//   - To protect pods, set [BudgetsRespected], or an Eligible such as
+//     [MinRunTime], [SpareSelected] or [SpareStuck].
+//   - To evict less, set [VictimsBest], or set [Pod.Cost] and order by [LowestCost].
+//   - To change what fits on a node, add a [Filter] to [DefaultFilters].
+//     [NodeFilter] and [PodsFilter] make one from a function.
+//   - To find mistakes in your objects, read [Cluster.Warnings].
+//
+// # The steps of a decision
+//
+// A scheduler that has its own nodes and filters can call the steps without a
+// Cluster. The example "Steps" calls them in this order:
 //
 //   - [Release.Victims] groups the pods of a node into units of eviction.
 //   - [MoreImportantVictim] and [CompareImportance] order the units.
 //   - [FilterVictimsWithPDBViolation] splits them by whether they violate a PDB.
 //   - [SelectVictimsOnNode] removes, tests and reprieves on one node.
 //   - [PickOneNode] chooses among nodes, by any [Order].
-//   - [Sampling] limits the number of candidates, as kube-scheduler does.
 //
-// A [Filter] decides whether a node is feasible: the built-in ones
-// ([DefaultFilters]), a function ([FilterFunc]), a custom type, or several
-// together ([All]).
-//
-// # Guarantees
+// # What you can rely on
 //
 // Nothing here reads a clock, depends on chance, logs, keeps global state
 // or leaves a goroutine behind, and no result depends on map order or on the

@@ -29,7 +29,7 @@ import (
 // every node and evaluates the sample.
 //
 // In a cluster with a [Queue] or an elastic [PodGroup], victims follow the rules between tenants,
-// which the manual states in docs/tenants.md. Preempt then evaluates every node unless Orders begins
+// which the comment on [Queue] states. Preempt then evaluates every node unless Orders begins
 // with the default ones, with or without [LowestCost] in second place.
 //
 // It corresponds to the Evaluator of kube-scheduler's preemption package
@@ -51,7 +51,7 @@ type Evaluator struct {
 	// nominations hold against other queues.
 	AnyPriority bool
 	// AnyClaim lets Eligible alone say whether the preemptor may reclaim, in place of the claim rule
-	// and the stay rule of docs/tenants.md; without an Eligible it is an error. A victim in another
+	// and the stay rule (see [Queue]); without an Eligible it is an error. A victim in another
 	// queue still has to be borrowed, and limits hold. Avoiding cycles is then the caller's job.
 	AnyClaim bool
 	// Accept may refuse the whole set of victims that a node would be cleared of,

@@ -19,8 +19,8 @@ type PodGroup struct {
 	Parent string
 	// MinCount makes a group with DisruptAll elastic: it gives up single pods as long as it keeps
 	// that many running, or else ends whole. Zero means all its pods. It has no effect below a
-	// composite group with DisruptAll. docs/tenants.md has the rules, which then apply to every
-	// decision in the cluster.
+	// composite group with DisruptAll. With an elastic group in the cluster, every decision follows
+	// the rules that [Queue] describes.
 	MinCount int
 }
 

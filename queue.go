@@ -2,14 +2,35 @@ package preemption
 
 import "fmt"
 
-// A Queue is a tenant, or a set of tenants, in a tree of quotas. Pods name a leaf in [Pod.Queue].
-// A queue may use more than its guarantee while there is free capacity, and a queue that stays
-// within its own may reclaim that, whatever the priorities. docs/tenants.md has the rules.
+// A Queue is a team's share of the cluster. Each pod names its queue in [Pod.Queue].
 //
-// Pods that name no queue share an implicit root leaf that is guaranteed nothing, so any queue may
-// reclaim from them. To adopt queues in an existing cluster, put such pods in a leaf with
-// ByPriority. System-critical pods, of priority 2,000,000,000 or more, are outside the quotas in
-// any queue.
+// For example, ads and research are each guaranteed 4 of 8 GPUs. While ads is idle, research may
+// use all 8: it borrows 4. When a pod of ads asks for 4 GPUs, it reclaims them by evicting pods of
+// research, whatever their priority. The other 4 are within research's guarantee, so no team can
+// evict them. A pod of ads that asks for 6 GPUs evicts nobody, and waits until they are free.
+//
+// Once a cluster has a queue or an elastic [PodGroup], every decision follows these rules:
+//
+//   - The borrowed rule: a pod of another queue is evicted only if that queue would be over its
+//     guarantee with the pod still running. So the last victim may take its queue below the guarantee.
+//   - The claim rule: a pod evicts in another queue only if its own queue is within its guarantee once
+//     the pod runs. If that takes victims in its own queue too, all victims need a lower priority.
+//   - The priority rule: a victim in the preemptor's own queue needs a strictly lower priority.
+//   - The stay rule: a pod that would be a borrower itself does not evict pods of its own queue
+//     while that queue is within its guarantee.
+//   - The limit rule: the preemptor's queue and its parents stay within their limits. A queue that
+//     is over its limit already may stay as far over as it was.
+//   - The minimum rule: an elastic group gives up single pods down to its MinCount, or else it ends.
+//
+// A parent pools the guarantees of its children, and only a queue without children can have pods.
+// For the borrowed rule, each of the victim's parents that the preemptor does not share has to be
+// over its guarantee too. For the claim rule, the guarantee of a parent that the victim does not
+// share serves as well as the queue's own. A parent that is guaranteed less than its children
+// together caps what they reclaim outside it.
+//
+// Pods that name no queue are guaranteed nothing, so any queue may reclaim from them. To adopt
+// queues in an existing cluster, put such pods in a queue with ByPriority. System-critical pods, of
+// priority 2,000,000,000 or more, are outside the quotas in any queue.
 type Queue struct {
 	Name string
 	// Parent names the queue above this one, "" for a root.
