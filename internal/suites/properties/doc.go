@@ -10,5 +10,6 @@
 // updates lead to the same state as building afresh, and that inputs stay as they
 // are.
 //
-// Each property is checked a thousand times; -rapid.checks sets another number.
+// Each property is checked fifty times, or a thousand with FULL_TESTS; -rapid.checks
+// sets another number.
 package properties
