@@ -50,7 +50,8 @@ var (
 	evictions = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "evictions_total", StabilityLevel: metrics.ALPHA,
 		Help: "Evictions by result: evicted, refused (the victim has become protected since the decision), " +
-			"throttled (the API server was busy) or failed. Any result but the first ends the evictions of its decision.",
+			"throttled (the API server was busy) or failed. " +
+			"Any result but the first ends the evictions of its decision.",
 	}, []string{"profile", "result"})
 	roomTaken = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "room_taken_total", StabilityLevel: metrics.ALPHA,

@@ -126,9 +126,9 @@ func TestGangThatLacksAMemberGivesUpItsNodes(t *testing.T) {
 func (w world) addWithMinimum(app string, n, minimum int) {
 	w.add(app, n, true, true)
 	patch := fmt.Appendf(nil, `{"metadata": {"labels": {%q: "%d"}}}`, gangSizeLabel, minimum)
+	pods := w.api.CoreV1().Pods("default")
 	for i := range n {
-		name := fmt.Sprint(app, "-", i)
-		w.check(w.api.CoreV1().Pods("default").Patch(w.t.Context(), name, types.MergePatchType, patch, metav1.PatchOptions{}))
+		w.check(pods.Patch(w.t.Context(), fmt.Sprint(app, "-", i), types.MergePatchType, patch, metav1.PatchOptions{}))
 	}
 }
 
@@ -152,7 +152,9 @@ func TestGangsMinimumStartsBeforeTheVictimsAreGone(t *testing.T) {
 	defer w.start()()
 	controlplane.Await(t, time.Minute, "two members to be bound", func() bool { return w.count("train", isBound) == 2 })
 	recovered.Store(true)
-	controlplane.Await(t, time.Minute, "the victim to terminate", func() bool { return w.count("batch", isEvicted) == 1 })
+	controlplane.Await(t, time.Minute, "the victim to terminate", func() bool {
+		return w.count("batch", isEvicted) == 1
+	})
 	if n := w.count("train", isBound); n != 2 {
 		t.Errorf("%d members are bound while the victim terminates, want 2", n)
 	}
@@ -165,7 +167,9 @@ func TestGangStartsOnceItsMinimumIsFree(t *testing.T) {
 	w.add("batch", 2, false, false)
 	w.addWithMinimum("train", 3, 2)
 	defer w.start()()
-	controlplane.Await(t, time.Minute, "the victims to terminate", func() bool { return w.count("batch", isEvicted) == 2 })
+	controlplane.Await(t, time.Minute, "the victims to terminate", func() bool {
+		return w.count("batch", isEvicted) == 2
+	})
 	w.addLow("web", 1) // once it has been tried, the gang's cycle is over
 	controlplane.Await(t, time.Minute, "another pass", func() bool {
 		return w.count("web", func(p v1.Pod) bool { return len(p.Status.Conditions) > 0 }) == 1
