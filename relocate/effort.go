@@ -1,0 +1,50 @@
+package relocate
+
+import (
+	"cmp"
+	"math"
+)
+
+// The search counts its work in steps, because it has no clock and must give the same plan on every machine.
+// These weights make a step take about the same time whatever the work is.
+const (
+	nodeSteps      = 2       // comparing a request with what is free on a node
+	queueSteps     = 4       // queueing a node
+	podSteps       = 6       // considering a pod for a move
+	dryRunSteps    = 100     // asking the filters about a node
+	updateSteps    = 100     // adding a pod to the cluster, or removing it
+	selectionSteps = 100     // for each candidate, choosing the pods that leave a node
+	cutShortSteps  = 500_000 // such a choice that ran into the library's own bound
+)
+
+// A try is so many steps for each node and pod. The default tries of a round then take about as long as loading
+// the draft, which every plan has to do, so a refusal takes only a few times as long as a plan. Small clusters
+// are cheap to search well, and count as if they had smallestSize nodes and pods.
+const (
+	stepsPerTry  = 2
+	smallestSize = 5000
+)
+
+// patienceFor returns how many steps a round may spend without getting further.
+func patienceFor(d *draft) int {
+	size := len(d.sites)
+	for _, s := range d.sites {
+		size += len(s.pods)
+	}
+	try := stepsPerTry * max(size, smallestSize)
+	return min(cmp.Or(d.mover.Tries, defaultTries), math.MaxInt/try) * try
+}
+
+// reached renews the patience if the round has never placed so many members before. A large job thus gets the
+// work that it needs, and a hopeless one stops soon.
+func (s *search) reached(members int) {
+	if members > s.furthest {
+		s.furthest, s.workThen = members, s.work
+	}
+}
+
+// givesUp reports whether the round is over. It is asked only after something has failed.
+func (s *search) givesUp() bool { return s.failed() || s.work-s.workThen > s.patience }
+
+// hasLeisure reports whether the round can afford to look for something better than what it has.
+func (s *search) hasLeisure() bool { return s.work-s.workThen < s.patience/2 }

@@ -1,0 +1,58 @@
+package relocate
+
+import (
+	"example.com/preemption"
+)
+
+// A Plan says which pods move where, so that a job can start. Nothing has been done yet.
+type Plan struct {
+	// Assignments say where each member of the job goes, in the order of the members. The node is nil for a
+	// member beyond the job's MinCount that has no place.
+	Assignments []preemption.Assignment
+	// Moves are the pods that restart. Each pod of a group that restarts whole is listed, even if it comes
+	// back to the same node.
+	Moves []Move
+
+	mover Mover
+	job   *preemption.Gang
+}
+
+// A Move stops a pod and reserves a node for its replacement.
+type Move struct {
+	Pod *preemption.Pod
+	To  *preemption.Node
+	// StandIn is a pending copy of the pod under another name. [Plan.Commit] nominates it, so that it holds
+	// the room and the quota until the replacement exists. Then remove the stand-in from the cluster, and
+	// nominate the replacement to the same node.
+	StandIn *preemption.Pod
+}
+
+// plan returns what the finished draft says, in the caller's own objects.
+func (d *draft) plan() *Plan {
+	plan := &Plan{mover: d.mover, job: d.job.Gang}
+	for _, p := range d.job.members {
+		a := preemption.Assignment{Pod: p.Pod}
+		if p.at != nil {
+			a.Node = p.at.Node
+		}
+		plan.Assignments = append(plan.Assignments, a)
+	}
+	for _, p := range d.stopped {
+		plan.Moves = append(plan.Moves, Move{Pod: p.Pod, To: p.at.Node, StandIn: d.standIn(p.Pod)})
+	}
+	return plan
+}
+
+// standInSuffix cannot be part of the name of a Kubernetes pod.
+const standInSuffix = "~moved"
+
+func (d *draft) standIn(p *preemption.Pod) *preemption.Pod {
+	standIn := restarted(p, "")
+	for d.cluster.Pod(standIn.Namespace, standIn.Name) != nil { // an earlier stand-in may still have the name
+		standIn.Name += standInSuffix
+		if standIn.UID != "" {
+			standIn.UID += standInSuffix
+		}
+	}
+	return standIn
+}
