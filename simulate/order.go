@@ -16,7 +16,8 @@ import (
 //
 // It looks at the cluster whenever it compares, which costs an [preemption.Evaluator.Fitting]
 // for every victim of both candidates, and keeps nothing. It is no order of
-// kube-scheduler's; public issue 141227 asks for one like it.
+// kube-scheduler's. It only compares nodes: to spare a DaemonSet's pod among the pods of one
+// node, use [preemption.CompareSparingPinned].
 func FewestStranded(c *preemption.Cluster, filters ...preemption.Filter) preemption.Order {
 	if len(filters) == 0 {
 		filters = preemption.DefaultFilters()
