@@ -17,21 +17,22 @@ const (
 	cutShortSteps  = 500_000 // such a choice that ran into the library's own bound
 )
 
-// A try is so many steps for each node and pod. The default tries of a round then take about as long as loading
-// the draft, which every plan has to do, so a refusal takes only a few times as long as a plan. Small clusters
-// are cheap to search well, and count as if they had smallestSize nodes and pods.
+// A try is so many steps for each node and each pod. The default tries of a round then take about as long as
+// loading the draft, which every plan has to do, so a refusal takes only a few times as long as a plan. A small
+// cluster is cheap to search well, so a try has a least size.
 const (
-	stepsPerTry  = 2
-	smallestSize = 5000
+	tryPerNode  = 4
+	tryPerPod   = 1
+	smallestTry = 10_000
 )
 
 // patienceFor returns how many steps a round may spend without getting further.
 func patienceFor(d *draft) int {
-	size := len(d.sites)
+	try := 0
 	for _, s := range d.sites {
-		size += len(s.pods)
+		try += tryPerNode + tryPerPod*len(s.pods)
 	}
-	try := stepsPerTry * max(size, smallestSize)
+	try = max(try, smallestTry)
 	return min(cmp.Or(d.mover.Tries, defaultTries), math.MaxInt/try) * try
 }
 
