@@ -61,7 +61,8 @@ func contrasts(nodes, small int) (list []contrast) {
 		members int
 		rack    bool
 	}{{"pod", 1, false}, {"gang", 64, false}, {"rack", 16, true}} {
-		add(job.name+"/no hole has the CPUs", job.members, job.rack, func(p *pod, _ int) { p.CPU = (96 - int64(small)) / 3 })
+		cpus := (96 - int64(small)) / 3
+		add(job.name+"/no hole has the CPUs", job.members, job.rack, func(p *pod, _ int) { p.CPU = cpus })
 		add(job.name+"/every pod is tied to its node", job.members, job.rack, func(p *pod, _ int) { p.Pinned = true })
 		add(job.name+"/anti-affinity refuses every move", job.members, job.rack, func(p *pod, _ int) { p.Apart = true })
 	}

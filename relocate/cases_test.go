@@ -135,7 +135,8 @@ func randomScene(random *rand.Rand, related bool) *scene {
 	newPod := func(name string, gpus int64) pod {
 		p := pod{Name: name, GPU: gpus, CPU: 1 + random.Int64N(4), Priority: random.Int32N(3), Apart: rarely()}
 		if related {
-			p.App, p.Near, p.Spread = oneOf(random, "x", "y", "z"), oneOf(random, "", "", "", "x", "y"), random.IntN(3) == 0
+			p.App, p.Near = oneOf(random, "x", "y", "z"), oneOf(random, "", "", "", "x", "y")
+			p.Spread = random.IntN(3) == 0
 		}
 		return p
 	}

@@ -80,7 +80,10 @@ func TestCommitChecksAgain(t *testing.T) {
 		{"the limit is lower", func(s *scene) { s.Queues[0].Limit-- }, "over a limit"},
 		{"the queue is gone", func(s *scene) { s.Queues = nil }, "queue t"},
 		{"the node is gone", func(s *scene) { s.Nodes, s.Pods = s.Nodes[:1], s.Pods[:1] }, "node b1 is gone"},
-		{"the job is bound", func(s *scene) { s.Job[0].Node = "a1"; s.Pods = append(s.Pods, s.Job[0]) }, "has been bound"},
+		{"the job is bound", func(s *scene) {
+			s.Job[0].Node = "a1"
+			s.Pods = append(s.Pods, s.Job[0])
+		}, "has been bound"},
 		{"the job is nominated", func(s *scene) {
 			s.Job[0].Node, s.Job[0].Nominated = "b1", true
 			s.Pods = append(s.Pods, s.Job[0])
@@ -140,7 +143,8 @@ func TestGuaranteeTakesTheNewPlaceOfABorrower(t *testing.T) {
 	guaranteed := pod{Name: "guaranteed", GPU: 4, Queue: "ads"}
 	r := decide(guaranteed.build())
 	if r.Node.Name != "b1" || !slices.Equal(r.ClearNominations, []*preemption.Pod{plan.Moves[0].StandIn}) {
-		t.Fatalf("the guaranteed pod goes to %s and displaces %v, want b1 and the stand-in", r.Node.Name, r.ClearNominations)
+		t.Fatalf("the guaranteed pod goes to %s and displaces %v, want b1 and the stand-in",
+			r.Node.Name, r.ClearNominations)
 	}
 	guaranteed.Node = "b1"
 	must(t, c.AddPod(guaranteed.build()))

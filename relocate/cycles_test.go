@@ -126,7 +126,7 @@ func (r *rollout) askAboutJob() {
 
 func (r *rollout) expectHarmless(who string, outcome preemption.Outcome, cleared []*preemption.Pod) {
 	if outcome != preemption.OutcomeFits && outcome != preemption.OutcomeWaiting || len(cleared) > 0 {
-		r.Fatalf("%s: the outcome is %s and clears the nominations of %v, want it to wait or fit", who, outcome, cleared)
+		r.Fatalf("%s: the outcome is %s and displaces %v, want it to wait or fit", who, outcome, cleared)
 	}
 }
 

@@ -51,12 +51,12 @@ type pod struct {
 	at    *site           // where it is in the draft; nil while it has no place
 	bound *preemption.Pod // the version that the draft's cluster has
 
-	group   *group    // nil if it is in none
-	budgets []*budget // the PDBs that its restart is charged to
-	member  bool
-	movable bool // nothing forbids its move, if the PDBs and its group allow it at the time
-	stopped bool // the plan restarts it
-	settles bool // room is being made for it, so it must not be displaced again meanwhile
+	group    *group    // nil if it is in none
+	budgets  []*budget // the PDBs that its restart is charged to
+	member   bool
+	movable  bool // nothing forbids its move, if the PDBs and its group allow it at the time
+	stopped  bool // the plan restarts it
+	settling bool // the pods that it has displaced are being placed, and must not displace it in turn
 }
 
 type name struct{ namespace, name string }

@@ -53,12 +53,9 @@ func groupsOf(state preemption.ClusterState) map[name]*group {
 	return groups
 }
 
-// judge finds out whether a unit may restart whole. A nominee in the unit forbids that, because it cannot move.
-func (u *unit) judge() {
-	if u == nil {
-		return
-	}
-	u.restartable = withinBudgets(u.pods) && !slices.ContainsFunc(u.pods, func(p *pod) bool { return !p.movable })
+// mayRestartTogether reports whether a unit may restart whole. A nominee in it forbids that, as it cannot move.
+func mayRestartTogether(pods []*pod) bool {
+	return withinBudgets(pods) && !slices.ContainsFunc(pods, func(p *pod) bool { return !p.movable })
 }
 
 func (p *pod) unit() *unit {
@@ -77,7 +74,7 @@ func (p *pod) movesAlone() bool {
 // mayMove reports whether the search may displace a pod now.
 func (p *pod) mayMove() bool {
 	if p.stopped {
-		return !p.settles
+		return !p.settling
 	}
 	return p.movable && p.withinBudgets() && (p.movesAlone() || p.unit().restartable)
 }

@@ -47,7 +47,10 @@ func TestBadPlan(t *testing.T) {
 		"without a destination": func(p *relocate.Plan) *relocate.Plan { p.Moves[0].To = nil; return p },
 		"without assignments":   func(p *relocate.Plan) *relocate.Plan { p.Assignments = nil; return p },
 		"without its move":      func(p *relocate.Plan) *relocate.Plan { p.Moves = nil; return p },
-		"with a move twice":     func(p *relocate.Plan) *relocate.Plan { p.Moves = append(p.Moves, p.Moves[0]); return p },
+		"with a move twice": func(p *relocate.Plan) *relocate.Plan {
+			p.Moves = append(p.Moves, p.Moves[0])
+			return p
+		},
 	} {
 		q := twoHalves().question(t)
 		before := q.cluster.State()

@@ -82,7 +82,8 @@ func (o outcome) checkStops() error {
 		if o.placed[p.Name] == "" {
 			continue
 		}
-		if p.Pinned && o.placed[p.Name] != p.Node || p.Fixed || p.Leaving || p.Nominated || p.Priority >= 2e9 || p.Group != "" && p.Group == o.Job[0].Group {
+		unpinned, ownGroup := p.Pinned && o.placed[p.Name] != p.Node, p.Group != "" && p.Group == o.Job[0].Group
+		if p.Fixed || p.Leaving || p.Nominated || p.Priority >= 2e9 || unpinned || ownGroup {
 			return fmt.Errorf("%s must not move", p.Name)
 		}
 		if p.Budget != "" {
@@ -130,7 +131,8 @@ func (o outcome) checkPlace(p pod) error {
 }
 
 func (s *scene) isBelow(leaf, name string) bool {
-	return leaf == name || slices.ContainsFunc(s.Queues, func(q queue) bool { return q.Name == leaf && q.Parent == name })
+	isChild := func(q queue) bool { return q.Name == leaf && q.Parent == name }
+	return leaf == name || slices.ContainsFunc(s.Queues, isChild)
 }
 
 // lonely reports whether a pod's affinity is unmet. The only pod of an app may be near that app anywhere.

@@ -45,8 +45,11 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 			d.enter(d.addResident(bound, s))
 		}
 	}
+	judged := make(map[*unit]bool)
 	for _, g := range d.groups {
-		g.unit.judge()
+		if u := g.unit; u != nil && !judged[u] {
+			u.restartable, judged[u] = mayRestartTogether(u.pods), true
+		}
 	}
 	if len(d.watches) > 0 {
 		d.before = d.cluster.Clone()

@@ -102,9 +102,9 @@ func (s *search) try(p *pod, to *site, leavers []*pod, chain int) *setback {
 		displaced = append(displaced, lifted...)
 	}
 	s.put(p, to)
-	p.settles = true
+	p.settling = true
 	homeless := s.rehouse(displaced, chain-1)
-	p.settles = false
+	p.settling = false
 	if homeless != nil {
 		return &setback{culprit: homeless}
 	}

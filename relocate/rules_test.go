@@ -64,7 +64,8 @@ func TestRules(t *testing.T) {
 		{"the cheaper pod moves", func(s *scene) { s.Pods[0].Cost, s.Pods[1].Fixed = 1, false }, "q>a1"},
 		{"a chain of moves", func(s *scene) {
 			s.Nodes = nodes("a1 b1 c1")
-			s.Pods = append(s.Pods, pod{Name: "small", Node: "b1", GPU: 2}, pod{Name: "r", Node: "c1", GPU: 6, Fixed: true})
+			s.Pods = append(s.Pods, pod{Name: "small", Node: "b1", GPU: 2},
+				pod{Name: "r", Node: "c1", GPU: 6, Fixed: true})
 		}, "p>b1 small>c1"},
 
 		{"a PDB allows it", func(s *scene) { s.Pods[0].Budget, s.Budgets = "x", map[string]int{"x": 1} }, "p>b1"},
@@ -104,11 +105,13 @@ func TestRules(t *testing.T) {
 			s.Pods = append(s.Pods, pod{Name: "r", Node: "c1", GPU: 4}, pod{Name: "s", Node: "d1", GPU: 4})
 		}, "p>b1"},
 
-		{"the job is within its limit", func(s *scene) { s.Job[0].Queue, s.Queues = "t", []queue{{Name: "t", Limit: 8}} },
-			"p>b1"},
+		{"the job is within its limit", func(s *scene) {
+			s.Job[0].Queue, s.Queues = "t", []queue{{Name: "t", Limit: 8}}
+		}, "p>b1"},
 		{"the job is over it", func(s *scene) { s.Job[0].Queue, s.Queues = "t", []queue{{Name: "t", Limit: 7}} }, none},
-		{"the moved pod is at its limit", func(s *scene) { s.Pods[0].Queue, s.Queues = "t", []queue{{Name: "t", Limit: 4}} },
-			"p>b1"},
+		{"the moved pod is at its limit", func(s *scene) {
+			s.Pods[0].Queue, s.Queues = "t", []queue{{Name: "t", Limit: 4}}
+		}, "p>b1"},
 		{"the moved pod is over its parent's", func(s *scene) {
 			s.Pods[0].Queue, s.Queues = "t", []queue{{Name: "all", Limit: 3}, {Name: "t", Parent: "all"}}
 		}, none},
@@ -176,7 +179,10 @@ func TestJobThatMovesNobody(t *testing.T) {
 	for name, change := range map[string]func(question) error{
 		"the cluster has nominated it": func(q question) error { return q.cluster.Nominate(q.job.Members[0], "a1") },
 		"it says that it is nominated": func(q question) error { q.job.Members[0].NominatedNode = "a1"; return nil },
-		"the gang never preempts":      func(q question) error { q.job.Policy = preemption.GangNeverPreempts; return nil },
+		"the gang never preempts": func(q question) error {
+			q.job.Policy = preemption.GangNeverPreempts
+			return nil
+		},
 		"a member never preempts": func(q question) error {
 			q.job.Members[0].PreemptionPolicy = preemption.PreemptNever
 			return nil

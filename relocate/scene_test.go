@@ -91,7 +91,8 @@ func (p pod) build() *preemption.Pod {
 	}
 	if p.Spread {
 		c.TopologySpread = []preemption.TopologySpreadConstraint{{
-			TopologyKey: "rack", MaxSkew: 1, Selector: labelled("app", p.App), NodeAffinityPolicy: preemption.PolicyIgnore,
+			TopologyKey: "rack", MaxSkew: 1, Selector: labelled("app", p.App),
+			NodeAffinityPolicy: preemption.PolicyIgnore,
 		}}
 	}
 	if p.Apart || p.Near != "" || p.Spread {
@@ -128,8 +129,9 @@ func (s *scene) state() preemption.ClusterState {
 		state.Queues = append(state.Queues, built)
 	}
 	for _, g := range s.Groups {
-		state.PodGroups = append(state.PodGroups,
-			&preemption.PodGroup{Namespace: namespace, Name: g.Name, DisruptionMode: preemption.DisruptAll, MinCount: g.Min})
+		state.PodGroups = append(state.PodGroups, &preemption.PodGroup{
+			Namespace: namespace, Name: g.Name, DisruptionMode: preemption.DisruptAll, MinCount: g.Min,
+		})
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Budgets)) {
 		state.DisruptionBudgets = append(state.DisruptionBudgets, &preemption.PodDisruptionBudget{

@@ -69,7 +69,9 @@ func TestNomineeWaitsForAwaitedPod(t *testing.T) {
 		"its own node is cordoned": {func(k *movingCase) { k.state.Nodes[0].Unschedulable = true }, false},
 		"its own node is free":     {func(k *movingCase) { k.moved.NodeName = "b" }, false},
 		"Eligible refuses":         {func(k *movingCase) { k.evaluator.Eligible = preemption.PriorityGap(5) }, true},
-		"it may not preempt":       {func(k *movingCase) { k.planned.PreemptionPolicy = preemption.PreemptNever }, true},
+		"it may not preempt": {func(k *movingCase) {
+			k.planned.PreemptionPolicy = preemption.PreemptNever
+		}, true},
 		"repelled from another node": {func(k *movingCase) {
 			k.moved.NodeName, k.planned.Constraints = "b", &preemption.Constraints{PodAntiAffinity: inZone}
 		}, true},
