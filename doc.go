@@ -51,6 +51,8 @@
 //   - To evict less, set [VictimsBest], or set [Pod.Cost] and order by [LowestCost].
 //   - To change what fits on a node, add a [Filter] to [DefaultFilters].
 //     [NodeFilter] and [PodsFilter] make one from a function.
+//   - To start a job by moving pods, use the package relocate. To see what
+//     follows a decision over time, use the package simulate.
 //   - To find mistakes in your objects, read [Cluster.Warnings].
 //
 // # The steps of a decision
