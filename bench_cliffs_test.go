@@ -3,6 +3,7 @@ package preemption
 import (
 	"fmt"
 	"math/rand"
+	"slices"
 	"testing"
 	"time"
 )
@@ -149,6 +150,10 @@ func BenchmarkCliffs(b *testing.B) {
 	for _, x := range cliffSettings() {
 		b.Run(x.name, func(b *testing.B) { preemptInTurn(b, &x.evaluator, c, gpuPreemptors(0), nil) })
 	}
+	b.Run("sparing-pinned", func(b *testing.B) {
+		e := &Evaluator{Compare: CompareSparingPinned, Orders: slices.Insert(DefaultOrders(), 4, FewestPinned)}
+		preemptInTurn(b, e, c, gpuPreemptors(0), nil)
+	})
 	b.Run("Examine", func(b *testing.B) { examineInTurn(b, &Evaluator{}, c, gpuPreemptors(0)) })
 	nodeFilter := append(DefaultFilters(), NodeFilter("yes", func(*Pod, *Node) Status { return Status{} }))
 	b.Run("gang", func(b *testing.B) { preemptGang(b, &Evaluator{}, c, gpuGang(false), BestPlacement{}) })
@@ -168,7 +173,7 @@ func BenchmarkCliffs(b *testing.B) {
 }
 
 // BenchmarkChurn replaces pods and then decides, and times both: the first decision after updates
-// does part of their work.
+// does part of their work. Its last case builds a new cluster for each decision instead.
 func BenchmarkChurn(b *testing.B) {
 	s := gpuState(5000, 0, false)
 	c, r := gpuCluster(b, s), rand.New(rand.NewSource(2))
@@ -181,6 +186,14 @@ func BenchmarkChurn(b *testing.B) {
 			})
 		})
 	}
+	b.Run("rebuilt", func(b *testing.B) {
+		for b.Loop() {
+			r, err := new(Evaluator).Preempt(b.Context(), gpuCluster(b, s), gpuPreemptors(0)[0])
+			if err != nil || r.Outcome != OutcomePreempt {
+				b.Fatal(r, err)
+			}
+		}
+	})
 }
 
 func replacePod(tb testing.TB, c *Cluster, p *Pod) {
@@ -284,6 +297,15 @@ func BenchmarkTenants(b *testing.B) {
 	b.Run("reclaim-few-borrowed/Preempt", func(b *testing.B) { preemptInTurn(b, &Evaluator{}, gpuCluster(b, tenantState(5000, 0.1)), pods, nil) })
 	b.Run("reclaim-few-borrowed/Examine", func(b *testing.B) { examineInTurn(b, &Evaluator{}, gpuCluster(b, tenantState(5000, 0.1)), pods) })
 
+	b.Run("reclaim/Preempt-by-cost", func(b *testing.B) {
+		costly, r := tenantState(5000, 0.3), rand.New(rand.NewSource(4))
+		for _, p := range costly.Pods {
+			p.Cost = 1 + p.Requests[benchGPU]*r.Int63n(600)
+		}
+		e := &Evaluator{Orders: slices.Insert(DefaultOrders(), 1, LowestCost)}
+		preemptInTurn(b, e, gpuCluster(b, costly), pods, nil)
+	})
+
 	// A borrower has no claim, and evicts in its own queue.
 	own := gpuPreemptors(0)
 	for _, p := range own {
@@ -291,6 +313,12 @@ func BenchmarkTenants(b *testing.B) {
 	}
 	b.Run("own-queue/Preempt", func(b *testing.B) { preemptInTurn(b, &Evaluator{}, c, own, nil) })
 	b.Run("own-queue/Examine", func(b *testing.B) { examineInTurn(b, &Evaluator{}, c, own) })
+
+	b.Run("own-queue/far-over-the-limit-best", func(b *testing.B) {
+		limited := tenantState(5000, 0.3)
+		limited.Queues[20].Limit = Resources{benchGPU: 100} // leaf-0, which uses several times that
+		preemptInTurn(b, &Evaluator{Victims: VictimsBest}, gpuCluster(b, limited), own, nil)
+	})
 
 	borrowers := gpuGang(false)
 	for _, m := range borrowers.Members {
