@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"slices"
 )
 
@@ -8,14 +9,16 @@ import (
 // may have no right to evict them. [Pod.AwaitedOn] marks those others. kube-scheduler has no such mark, so
 // nothing here changes its answers.
 
-// awaitedOn returns the terminating pods that the nominees of any of these nodes wait for, the most
-// important first.
+// awaitedOn returns the pods that the nominees of any of these nodes wait for, the most important first.
+// A pending pod without a nomination is not awaited, because nothing says where it will run.
 func (c *Cluster) awaitedOn(nodes ...string) []*Pod {
 	var awaited []*Victim
 	for id := range c.awaited {
 		p := c.pods.at(id).pod
-		if slices.ContainsFunc(nodes, func(node string) bool { return slices.Contains(p.AwaitedOn, node) }) {
-			awaited = append(awaited, c.release.PodVictim(p, c.slotOf(id).node, c.groups))
+		slot := c.byName[cmp.Or(p.NodeName, c.nominations[id])]
+		marks := func(node string) bool { return slices.Contains(p.AwaitedOn, node) }
+		if slot != nil && slices.ContainsFunc(nodes, marks) {
+			awaited = append(awaited, c.release.PodVictim(p, slot.node, c.groups))
 		}
 	}
 	slices.SortFunc(awaited, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
@@ -47,4 +50,12 @@ func (q *query) waitForMoves() *Result {
 		return nil
 	}
 	return &Result{Outcome: OutcomeWaiting, Reason: ReasonTerminating, Node: slot.node, Waiting: awaited}
+}
+
+// whyAwaited completes a sentence about a pod that a preemptor waits for.
+func whyAwaited(p *Pod) string {
+	if p.NodeName == "" {
+		return "which stands in for a pod that is being moved"
+	}
+	return "which is terminating"
 }

@@ -66,7 +66,7 @@ type Cluster struct {
 	groupOf map[int32]objectKey // the reverse
 
 	leaving idSet // the bound pods that are terminating
-	awaited idSet // those among them that have [Pod.AwaitedOn]
+	awaited idSet // the pods with [Pod.AwaitedOn] that are among them, or pending
 
 	queues        queueState
 	elasticGroups int

@@ -71,7 +71,7 @@ func (c *Cluster) UpdatePod(p *Pod) error {
 // keepingMark returns the new version of a pod with the [Pod.AwaitedOn] of the old one. The API server does not
 // know that mark, so the update that reports the pod's deletion would otherwise remove it.
 func keepingMark(old, updated *Pod) *Pod {
-	if len(old.AwaitedOn) == 0 || updated.AwaitedOn != nil || !samePod(old, updated) {
+	if len(old.AwaitedOn) == 0 || updated.AwaitedOn != nil || !samePod(old, updated) || old.NodeName != updated.NodeName {
 		return updated
 	}
 	marked := *updated

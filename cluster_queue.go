@@ -178,12 +178,14 @@ func (c *Cluster) checkQueue(p *Pod) error {
 
 // enterQueue counts a pod that has its place in the cluster: as terminating, and in its queue.
 func (c *Cluster) enterQueue(id int32) {
-	if e := c.pods.at(id); e.pod.Termination != NotTerminating && e.home != none {
+	e := c.pods.at(id)
+	leaving := e.pod.Termination != NotTerminating && e.home != none
+	if leaving {
 		c.leaving[id] = struct{}{}
 		c.home(e).leaving++
-		if len(e.pod.AwaitedOn) > 0 {
-			c.awaited[id] = struct{}{}
-		}
+	}
+	if (leaving || e.pod.NodeName == "") && len(e.pod.AwaitedOn) > 0 {
+		c.awaited[id] = struct{}{}
 	}
 	c.countInQueue(id)
 }
@@ -211,9 +213,9 @@ func (c *Cluster) leaveQueue(id int32) {
 	}
 	if c.isLeaving(id) {
 		delete(c.leaving, id)
-		delete(c.awaited, id)
 		c.slotOf(id).leaving--
 	}
+	delete(c.awaited, id)
 }
 
 // isLeaving reports whether a pod is bound and terminating, without reading it.

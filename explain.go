@@ -149,7 +149,7 @@ func (x *Examination) conclude(b *strings.Builder) {
 	case OutcomeWaiting:
 		fmt.Fprintf(b, "node %s is being cleared for the pod already; it waits for\n", x.Node.Name)
 		for _, p := range x.Waiting {
-			fmt.Fprintf(b, "  %s, which is terminating\n", p)
+			fmt.Fprintf(b, "  %s, %s\n", p, whyAwaited(p))
 		}
 		return
 	case OutcomeUnhelpful:

@@ -124,7 +124,8 @@ func (r *GangResult) Explain() string {
 		fmt.Fprintf(&b, "  %s can start at once\n", plural(len(r.Ready), "member"))
 	}
 	for _, p := range r.Waiting {
-		fmt.Fprintf(&b, "  waits for %s on %s, which is terminating\n", p, p.NodeName)
+		where := strings.TrimSuffix(" on "+p.NodeName, " on ")
+		fmt.Fprintf(&b, "  waits for %s%s, %s\n", p, where, whyAwaited(p))
 	}
 
 	// Node by node: which members come and which pods go.

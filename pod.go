@@ -67,8 +67,11 @@ type Pod struct {
 	// yet, then waits and keeps its nomination. It does so whatever the priorities and Eligible say, and even if
 	// it fits elsewhere, but not if the node has become infeasible for good, as by a cordon.
 	//
-	// [Cluster.UpdatePod] keeps the list if the new version has nil here. To end the wait for a pod that
-	// is stuck, update it with an empty list that is not nil.
+	// A pending pod with this field is awaited for as long as it is nominated. relocate marks its stand-ins in
+	// this way, because a planned pod may need a moved pod's replacement for its affinity or topology spread.
+	//
+	// [Cluster.UpdatePod] keeps the list if the new version has nil here and the same NodeName. To end the
+	// wait for a pod that is stuck, update it with an empty list that is not nil.
 	AwaitedOn []string
 	// Owner is the controller that makes another pod if this one goes.
 	Owner Owner

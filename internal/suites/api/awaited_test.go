@@ -114,3 +114,34 @@ func TestUpdateKeepsAwaitedOn(t *testing.T) {
 		})
 	}
 }
+
+// The planned pod needs a partner in its zone. The only one is a pending stand-in.
+func TestNomineeWaitsForPendingStandIn(t *testing.T) {
+	partner := &preemption.Selector{MatchLabels: map[string]string{"app": "partner"}}
+	for name, test := range map[string]struct {
+		change func(*preemption.Cluster, *preemption.Pod) error
+		waits  bool
+	}{
+		"nominated":           {func(*preemption.Cluster, *preemption.Pod) error { return nil }, true},
+		"no longer nominated": {func(c *preemption.Cluster, p *preemption.Pod) error { return c.Nominate(p, "") }, false},
+		"its node is gone":    {func(c *preemption.Cluster, _ *preemption.Pod) error { return c.RemoveNode("b") }, false},
+		"removed": {func(c *preemption.Cluster, p *preemption.Pod) error {
+			return c.RemovePod(p.Namespace, p.Name)
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := newMovingCase()
+			*k.moved = preemption.Pod{Name: "moved", NominatedNode: "b", Labels: partner.MatchLabels,
+				AwaitedOn: []string{"a"}}
+			k.planned.Constraints = &preemption.Constraints{
+				PodAffinity: []preemption.PodAffinityTerm{{TopologyKey: "zone", Selector: partner}}}
+			c := fixture.NewCluster(t, k.state).Clone()
+			if err := test.change(c, k.moved); err != nil {
+				t.Fatal(err)
+			}
+			if got := k.waits(t, c); got != test.waits {
+				t.Errorf("waits: %t, want %t", got, test.waits)
+			}
+		})
+	}
+}
