@@ -84,11 +84,11 @@ func TestRecordedCases(t *testing.T) {
 // trees, elastic jobs, and clusters under kube-scheduler's own rules.
 func TestRandomScenes(t *testing.T) {
 	count, moving := size.Of(400, 5000), 0
+	var related, stranded int
 	for seed := range count {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 1))
-			related := seed%2 == 0
-			s := randomScene(random, related)
+			s := randomScene(random, seed%2 == 0)
 			q := s.question(t)
 			plan := s.legalPlan(t, q)
 			if plan == nil {
@@ -97,17 +97,32 @@ func TestRandomScenes(t *testing.T) {
 			if len(plan.Moves) > 0 {
 				moving++
 			}
-
-			// With affinity or spread, a planned pod may need another one to be bound first. It is sure to wait
-			// only as long as a moved pod is terminating.
-			if related {
-				rollOutFirstCycle(t, q, plan)
-			} else {
+			if seed%2 != 0 {
 				rollOut(t, q, plan, random)
+				return
+			}
+
+			// A plan counts the nominees as running, and affinity and spread can tell the difference.
+			r := commit(t, q, plan)
+			for _, p := range s.Pods {
+				if p.Nominated {
+					p.Nominated = false
+					must(t, q.cluster.UpdatePod(p.build()))
+				}
+			}
+			related++
+			if !r.run(plan, random) {
+				stranded++
 			}
 		})
 	}
 	t.Logf("%d of %d plans move pods", moving, count)
+
+	// Affinity and spread are checked when a pod is bound, so pods that need each other can block each other.
+	t.Logf("%d of %d plans with affinity or spread leave a pod pending", stranded, related)
+	if stranded > related/50 {
+		t.Error("want at most one in fifty")
+	}
 	if moving < count/8 {
 		t.Error("too few plans move pods for the test to mean much")
 	}

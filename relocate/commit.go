@@ -15,6 +15,7 @@ import (
 //   - The moved pods are [preemption.TerminatingByPreemption], and are charged to their PDBs.
 //   - The members and the stand-ins are nominated to their nodes.
 //   - The pods that have to leave first get [preemption.Pod.AwaitedOn], so that the planned pods wait for them.
+//     So do the stand-ins, if a planned pod has pod affinity or a topology spread.
 //   - The members' group gets the job's priority, as in [preemption.Cluster.CommitGroup].
 //
 // The caller then evicts the moved pods.
@@ -54,7 +55,12 @@ func (p *Plan) validate() error {
 	}
 	incomplete := func(m Move) bool { return m.Pod == nil || m.To == nil || m.StandIn == nil }
 	assigns := func(a preemption.Assignment, member *preemption.Pod) bool { return a.Pod == member }
-	if slices.ContainsFunc(p.Moves, incomplete) || !slices.EqualFunc(p.Assignments, p.job.Members, assigns) {
+	moved := make(map[*preemption.Pod]bool)
+	for _, m := range p.Moves {
+		moved[m.Pod] = true
+	}
+	if len(moved) < len(p.Moves) || slices.ContainsFunc(p.Moves, incomplete) ||
+		!slices.EqualFunc(p.Assignments, p.job.Members, assigns) {
 		return errors.New("the plan or its job has been modified: make a new plan")
 	}
 	return validateJob(p.job)
@@ -87,7 +93,7 @@ func (p *Plan) replay(ctx context.Context, c *preemption.Cluster) (*draft, error
 	}
 	for _, q := range moved {
 		if !q.stopped && d.lift(q) == nil {
-			return nil, stale("%s may no longer move, because of Movable, a PDB, its group or its queue's limit", q)
+			return nil, stale("%s may no longer move: %s", q, d.obstacle(q))
 		}
 	}
 	for i, m := range p.Moves {
@@ -112,15 +118,38 @@ func (p *Plan) replay(ctx context.Context, c *preemption.Cluster) (*draft, error
 	return d, nil
 }
 
+// obstacle says why lift has refused a pod.
+func (d *draft) obstacle(p *pod) string {
+	switch {
+	case !d.mover.Movable(p.Pod):
+		return "Movable refuses it"
+	case !d.limits.allowRestart(p.Pod):
+		return "its queue is over a limit"
+	case !p.movable:
+		return "it is system-critical, or in the job's own group"
+	case !p.withinBudgets():
+		return "a PDB does not allow it"
+	}
+	return "its whole group would have to restart, and may not"
+}
+
 // checkObjects returns an error unless the cluster still has the plan's nodes and pods as they were.
 func (p *Plan) checkObjects(c *preemption.Cluster) error {
 	for _, m := range p.Moves {
 		now := c.Pod(m.Pod.Namespace, m.Pod.Name)
 		switch {
-		case now == nil || !sameWork(now, m.Pod) || now.Termination != preemption.NotTerminating:
-			return stale("%s has left node %s, is terminating, or has changed", m.Pod, m.Pod.NodeName)
 		case c.Pod(m.StandIn.Namespace, m.StandIn.Name) != nil:
-			return stale("the name of the stand-in %s is taken", m.StandIn)
+			return stale("the stand-in %s exists, so a move of %s has been committed already", m.StandIn, m.Pod)
+		case now == nil || !sameWork(now, m.Pod):
+			return stale("%s has left node %s, or has changed", m.Pod, m.Pod.NodeName)
+		case now.Termination != preemption.NotTerminating:
+			return stale("%s is terminating", m.Pod)
+		}
+	}
+	for _, m := range p.job.Members {
+		now := c.Pod(m.Namespace, m.Name)
+		if now == nil && p.known[nameOf(m)] || now != nil && now.Termination != preemption.NotTerminating {
+			return stale("the member %s has been deleted", m)
 		}
 	}
 	for _, a := range p.nominations() {
@@ -169,30 +198,59 @@ func (p *Plan) apply(d *draft, c *preemption.Cluster) error {
 	if err := c.CommitGroup(raise); err != nil {
 		return err
 	}
-	return markAwaited(d, c)
+	return errors.Join(markLeavers(d, c), p.markStandIns(c))
 }
 
-// markAwaited makes the planned pods wait. A moved pod is awaited on all destinations, because through affinity or
-// spread it can be in the way from another node. A pod that was terminating already is awaited on its own node.
-func markAwaited(d *draft, c *preemption.Cluster) error {
+// markLeavers makes the planned pods wait for the moved pods, and for those that were terminating on a destination
+// already. Each is awaited on all destinations, because one planned pod may need another for its affinity or
+// spread. With anti-affinity, a terminating pod can be in the way from any node.
+func markLeavers(d *draft, c *preemption.Cluster) error {
 	var nodes []string
-	var errs []error
-	mark := func(p *preemption.Pod, nodes ...string) {
-		marked := *c.Pod(p.Namespace, p.Name)
-		marked.AwaitedOn = slices.Concat(marked.AwaitedOn, nodes)
-		errs = append(errs, c.UpdatePod(&marked))
-	}
 	for _, p := range d.placed {
-		if slices.Contains(nodes, p.at.Name) {
-			continue
-		}
-		nodes = append(nodes, p.at.Name)
-		for _, gone := range p.at.gone {
-			mark(gone, p.at.Name)
+		if !slices.Contains(nodes, p.at.Name) {
+			nodes = append(nodes, p.at.Name)
 		}
 	}
+	var errs []error
 	for _, p := range d.stopped {
-		mark(p.Pod, nodes...)
+		errs = append(errs, mark(c, p.Pod, nodes...))
+	}
+	repelling := slices.ContainsFunc(d.placed, func(p *pod) bool { return repels(p.Pod) })
+	for _, s := range d.sites {
+		for _, gone := range s.gone {
+			if repelling || repels(gone) || slices.Contains(nodes, s.Name) {
+				errs = append(errs, mark(c, gone, nodes...))
+			}
+		}
 	}
 	return errors.Join(errs...)
+}
+
+func repels(p *preemption.Pod) bool {
+	return p.Constraints != nil && len(p.Constraints.PodAntiAffinity) > 0
+}
+
+// markStandIns makes the planned pods with affinity or spread wait for all replacements. Such a pod may fit only
+// once another planned pod runs, and would otherwise look for victims in the meantime.
+func (p *Plan) markStandIns(c *preemption.Cluster) error {
+	var nodes []string
+	for _, a := range p.nominations() {
+		if dependsOnOthers(a.Pod) && !slices.Contains(nodes, a.Node.Name) {
+			nodes = append(nodes, a.Node.Name)
+		}
+	}
+	if len(nodes) == 0 {
+		return nil
+	}
+	var errs []error
+	for _, m := range p.Moves {
+		errs = append(errs, mark(c, m.StandIn, nodes...))
+	}
+	return errors.Join(errs...)
+}
+
+func mark(c *preemption.Cluster, p *preemption.Pod, nodes ...string) error {
+	marked := *c.Pod(p.Namespace, p.Name)
+	marked.AwaitedOn = slices.Concat(marked.AwaitedOn, nodes)
+	return c.UpdatePod(&marked)
 }

@@ -71,10 +71,11 @@ func TestCommitChecksAgain(t *testing.T) {
 		{"a nominee has come", add(pod{Node: "b1", GPU: 1, Priority: -1, Nominated: true}), "does not fit on node b1"},
 		{"a pod needs the moved one", add(pod{Node: "a1", Near: "db"}), "affinity or topology spread of test/new"},
 		{"the pod is gone", func(s *scene) { s.Pods = s.Pods[1:] }, "test/p has left"},
-		{"the pod is terminating", func(s *scene) { s.Pods[0].Leaving = true }, "test/p has left"},
+		{"the pod is terminating", func(s *scene) { s.Pods[0].Leaving = true }, "test/p is terminating"},
 		{"the pod has grown", func(s *scene) { s.Pods[0].CPU++ }, "test/p has left"},
-		{"the pod may no longer move", func(s *scene) { s.Pods[0].Fixed = true }, "test/p may no longer move"},
-		{"the PDB is spent", func(s *scene) { s.Budgets["x"] = 0 }, "test/p may no longer move"},
+		{"the pod may no longer move", func(s *scene) { s.Pods[0].Fixed = true }, "move: Movable refuses it"},
+		{"the pod is critical", func(s *scene) { s.Pods[0].Priority = 2e9 }, "move: it is system-critical"},
+		{"the PDB is spent", func(s *scene) { s.Budgets["x"] = 0 }, "test/p may no longer move: a PDB"},
 		{"the group has shrunk", func(s *scene) { s.Pods = s.Pods[:3] }, "test/g1 would have to restart"},
 		{"the group is in another rack", func(s *scene) { s.Pods[2].Node = "a1" }, "within one rack"},
 		{"the limit is lower", func(s *scene) { s.Queues[0].Limit-- }, "over a limit"},
@@ -153,8 +154,13 @@ func TestGuaranteeTakesTheNewPlaceOfABorrower(t *testing.T) {
 	}
 
 	// The borrower's replacement has the higher priority, and still must not take its old node back.
+	replacement := pod{Name: "p-2", GPU: 4, Queue: "guests", Priority: 100}.build()
+	must(t, plan.Moves[0].Replace(c, replacement))
+	if nominees := c.NominatedTo("b1"); len(nominees) > 0 {
+		t.Errorf("%v got the nomination that the stand-in has lost", nominees)
+	}
 	must(t, c.RemovePod(namespace, "p"))
-	if r := decide(pod{Name: "p-2", GPU: 4, Queue: "guests", Priority: 100}.build()); r.Node != nil {
+	if r := decide(replacement); r.Node != nil {
 		t.Errorf("the replacement gets node %s", r.Node.Name)
 	}
 	if r := decide(q.job.Members[0]); r.Outcome != preemption.OutcomeFits || r.Node.Name != "a1" {
@@ -170,5 +176,67 @@ func TestStandInGetsAFreeName(t *testing.T) {
 	must(t, q.plan(t).Commit(t.Context(), q.cluster))
 	if nominees := q.cluster.NominatedTo("b1"); len(nominees) != 2 {
 		t.Errorf("%v are nominated to b1, want both stand-ins", nominees)
+	}
+}
+
+// The pod p needs its partner in its rack, and both change racks. If p's replacement comes first, it must not
+// evict the bystander, although that would let it run beside another partner.
+func TestReplacementWaitsForItsPartner(t *testing.T) {
+	for seed := range uint64(24) {
+		s := twoHalves()
+		s.Nodes, s.Pods[0].GPU, s.Pods[0].Near = nodes("a1 b1 c1"), 2, "db"
+		s.Pods = append(s.Pods, pod{Name: "partner", Node: "a1", GPU: 2, App: "db"},
+			pod{Name: "other-partner", Node: "c1", GPU: 6, App: "db", Priority: 200, Fixed: true},
+			pod{Name: "bystander", Node: "c1", GPU: 2, Fixed: true})
+		q := s.question(t)
+		rollOut(t, q, q.plan(t), rand.New(rand.NewPCG(seed, 0)))
+	}
+}
+
+func TestCommitRefusesDeletedJob(t *testing.T) {
+	for name, change := range map[string]func(*preemption.Cluster, *preemption.Pod) error{
+		"removed": func(c *preemption.Cluster, p *preemption.Pod) error { return c.RemovePod(p.Namespace, p.Name) },
+		"terminating": func(c *preemption.Cluster, p *preemption.Pod) error {
+			p.Termination = preemption.TerminatingOther
+			return c.UpdatePod(p)
+		},
+	} {
+		q := twoHalves().question(t)
+		must(t, q.cluster.AddPod(q.job.Members[0]))
+		plan := q.plan(t)
+		must(t, plan.Commit(t.Context(), q.cluster.Clone()))
+		must(t, change(q.cluster, q.job.Members[0].Clone()))
+		if err := plan.Commit(t.Context(), q.cluster); !errors.Is(err, preemption.ErrStale) {
+			t.Errorf("the job is %s, and Commit returns %v, want ErrStale", name, err)
+		}
+	}
+}
+
+// These are the steps of "Giving a plan up" in docs/relocation.md.
+func TestPlanCanBeGivenUp(t *testing.T) {
+	q := twoHalves().question(t)
+	plan, c := q.plan(t), q.cluster
+	must(t, plan.Commit(t.Context(), c))
+	move := plan.Moves[0]
+	stays := move.Pod.Clone()
+	stays.AwaitedOn = []string{}
+	must(t, c.UpdatePod(stays))
+	must(t, c.RemovePod(move.StandIn.Namespace, move.StandIn.Name))
+	must(t, c.Nominate(q.job.Members[0], ""))
+	rollOut(t, q, q.plan(t), rand.New(rand.NewPCG(1, 0)))
+}
+
+// A pod on a node that the plan does not touch is terminating, and repels the job from its rack until it is gone.
+func TestJobWaitsForTerminatingPodElsewhere(t *testing.T) {
+	for seed := range uint64(12) {
+		s := twoHalves()
+		s.Nodes = nodes("a1 a2 b1")
+		s.Pods = append(s.Pods, pod{Name: "old", Node: "a2", App: "db", Leaving: true},
+			pod{Name: "r", Node: "a2", GPU: 8, Fixed: true})
+		q := s.question(t)
+		q.job.Members[0].Constraints = &preemption.Constraints{
+			PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: labelled("app", "db")}},
+		}
+		rollOut(t, q, q.plan(t), rand.New(rand.NewPCG(seed, 0)))
 	}
 }

@@ -41,70 +41,73 @@ func commit(t *testing.T, q question, plan *relocate.Plan) *rollout {
 	return r
 }
 
-// rollOutFirstCycle commits a plan, and asks about every planned pod while all moved pods are still terminating.
-func rollOutFirstCycle(t *testing.T, q question, plan *relocate.Plan) {
+// rollOut commits a plan and carries it out. Every planned pod has to end on its planned node.
+func rollOut(t *testing.T, q question, plan *relocate.Plan, random *rand.Rand) {
 	t.Helper()
-	r := commit(t, q, plan)
-	for _, m := range plan.Moves {
-		r.replace(m)
-	}
-	if len(plan.Moves) > 0 {
-		r.cycle()
+	if r := commit(t, q, plan); !r.run(plan, random) {
+		t.Errorf("still pending at the end: %v", slices.Sorted(maps.Keys(r.to)))
 	}
 }
 
-// rollOut commits a plan, and lets the pods leave and their replacements appear in a random order. After each
-// event it asks about every planned pod, which has to wait or to fit on its planned node.
-func rollOut(t *testing.T, q question, plan *relocate.Plan, random *rand.Rand) {
-	t.Helper()
-	r := commit(t, q, plan)
+// run lets the pods leave and their replacements appear in a random order. Until the last of these events, every
+// planned pod has to wait or to fit on its planned node. It reports whether all are bound after it.
+func (r *rollout) run(plan *relocate.Plan, random *rand.Rand) bool {
 	var events []func()
 	for _, m := range plan.Moves {
 		events = append(events, func() { r.replace(m) })
 	}
-	for _, p := range q.cluster.State().Pods {
-		if p.Termination != preemption.NotTerminating && q.mover.Movable(p) {
-			events = append(events, func() { must(t, q.cluster.RemovePod(p.Namespace, p.Name)) })
+	for _, p := range r.cluster.State().Pods {
+		if p.Termination != preemption.NotTerminating && r.mover.Movable(p) {
+			events = append(events, func() { must(r, r.cluster.RemovePod(p.Namespace, p.Name)) })
 		}
 	}
 	random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
-	r.cycle()
 	for _, event := range events {
+		r.bindThoseThatFit()
+		r.askAll(false)
 		event()
-		r.cycle()
 	}
-	if len(r.to) > 0 {
-		t.Errorf("still pending at the end: %v", slices.Sorted(maps.Keys(r.to)))
-	}
+	r.bindThoseThatFit()
+	return len(r.to) == 0
 }
 
 // replace does what the caller has to do when the replacement of a moved pod appears.
 func (r *rollout) replace(m relocate.Move) {
 	next := m.Pod.Clone()
 	next.Name, next.UID, next.NodeName = m.Pod.Name+"-2", m.Pod.UID+"-2", ""
-	must(r, r.cluster.RemovePod(m.StandIn.Namespace, m.StandIn.Name))
-	must(r, r.cluster.Nominate(next, m.To.Name))
+	must(r, m.Replace(r.cluster, next))
 	r.pending, r.to[next.Name] = append(r.pending, next), m.To.Name
 }
 
-func (r *rollout) cycle() {
+// bindThoseThatFit goes on until no more pods fit, because one may need another for its affinity or spread.
+func (r *rollout) bindThoseThatFit() {
+	for before := -1; before != len(r.to); {
+		before = len(r.to)
+		r.askAll(true)
+	}
+}
+
+func (r *rollout) askAll(onlyFits bool) {
 	for _, p := range r.pending {
 		if r.to[p.Name] != "" {
-			r.ask(p)
+			r.ask(p, onlyFits)
 		}
 	}
 	switch members := r.members.Members; {
 	case r.to[members[0].Name] == "":
 	case len(members) == 1:
-		r.ask(members[0])
+		r.ask(members[0], onlyFits)
 	default:
-		r.askAboutJob()
+		r.askAboutJob(onlyFits)
 	}
 }
 
-func (r *rollout) ask(p *preemption.Pod) {
+func (r *rollout) ask(p *preemption.Pod, onlyFits bool) {
 	result, err := r.evaluator.Preempt(r.Context(), r.cluster, p)
 	must(r, err)
+	if onlyFits && (result.Outcome != preemption.OutcomeFits || result.Node.Name != r.to[p.Name]) {
+		return
+	}
 	r.expectHarmless(p.Name, result.Outcome, result.ClearNominations)
 	must(r, r.cluster.Commit(result))
 	if result.Outcome == preemption.OutcomeFits {
@@ -112,9 +115,13 @@ func (r *rollout) ask(p *preemption.Pod) {
 	}
 }
 
-func (r *rollout) askAboutJob() {
+func (r *rollout) askAboutJob(onlyFits bool) {
 	result, err := r.evaluator.PreemptGroup(r.Context(), r.cluster, r.members, preemption.BestPlacement{})
 	must(r, err)
+	elsewhere := func(a preemption.Assignment) bool { return a.Node.Name != r.to[a.Pod.Name] }
+	if onlyFits && (result.Outcome != preemption.OutcomeFits || slices.ContainsFunc(result.Assignments, elsewhere)) {
+		return
+	}
 	r.expectHarmless("the job", result.Outcome, result.ClearNominations)
 	must(r, r.cluster.CommitGroup(result))
 	for _, a := range result.Assignments {

@@ -16,10 +16,10 @@
 //
 //  1. It calls [Plan.Commit], which reserves all destinations.
 //  2. It evicts the moved pods.
-//  3. When the replacement of a moved pod appears, it removes the [Move.StandIn] from the cluster and nominates
-//     the replacement to [Move.To].
+//  3. When the replacement of a moved pod appears, it calls [Move.Replace], which hands the reservation over.
 //  4. It asks [preemption.Evaluator.Preempt] or [preemption.Evaluator.PreemptGroup] about the planned pods as
-//     usual. They wait until their nodes are free, and then they fit there.
+//     usual. They wait until their nodes are free, and then they fit there. In each cycle it binds those that
+//     fit before it acts on any other answer, because a pod's affinity or spread may need another to be bound.
 //
 // A moved pod loses the work that it has not saved. docs/relocation.md says when that is worth it.
 package relocate

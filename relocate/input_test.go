@@ -27,6 +27,8 @@ func TestBadInput(t *testing.T) {
 		"gpu is negative":    func(q *question) { q.job.Members[0].Requests[gpu] = -1 },
 		"queue nowhere":      func(q *question) { q.job.Members[0].Queue = "nowhere" },
 		"is bound to a node": func(q *question) { q.job.Members[0].Name = "p" },
+		"Policy is 9":        func(q *question) { q.job.Policy = 9 },
+		"or terminating":     func(q *question) { q.job.Members[0].Termination = preemption.TerminatingOther },
 		"members in one queue": func(q *question) {
 			q.job.Members = append(q.job.Members, pod{Name: "second", Queue: "other"}.build())
 		},
@@ -59,6 +61,40 @@ func TestBadPlan(t *testing.T) {
 		}
 		if !reflect.DeepEqual(q.cluster.State(), before) {
 			t.Errorf("a plan %s has changed the cluster", name)
+		}
+	}
+}
+
+func TestBadReplacement(t *testing.T) {
+	q := twoHalves().question(t)
+	plan, next := q.plan(t), pod{Name: "p-2", GPU: 4}.build()
+	move := plan.Moves[0]
+	refused := func(want string, move relocate.Move, replacement *preemption.Pod) {
+		t.Helper()
+		before := q.cluster.State()
+		if err := move.Replace(q.cluster, replacement); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want one with %q", err, want)
+		}
+		if !reflect.DeepEqual(q.cluster.State(), before) {
+			t.Errorf("the error %q has changed the cluster", want)
+		}
+	}
+	refused("commit the plan", move, next)
+	must(t, plan.Commit(t.Context(), q.cluster))
+	refused("a committed plan", relocate.Move{}, next)
+	refused("nil", move, nil)
+	refused("is the stand-in", move, move.StandIn)
+	refused("is bound", move, pod{Name: "p", GPU: 4}.build())
+	must(t, move.Replace(q.cluster, next))
+	refused("each pod once", move, next)
+}
+
+func TestResourcesCountWithoutTheirFilter(t *testing.T) {
+	for _, filters := range [][]preemption.Filter{{}, {preemption.NodeSelector()}} {
+		q := twoHalves().question(t)
+		q.mover.Filters = filters
+		if to := destinations(q.plan(t)); to["p"] != "b1" || to["job"] != "a1" {
+			t.Errorf("with %d filters the plan is %v", len(filters), to)
 		}
 	}
 }

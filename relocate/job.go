@@ -1,6 +1,7 @@
 package relocate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +14,8 @@ type job struct {
 	*preemption.Gang
 	members   []*pod // in the gang's order
 	nominated bool   // room is being made for a member already
+	// known are the members that the cluster holds. If one is missing at the commit, it has been deleted.
+	known map[name]bool
 }
 
 // validateJob checks what does not depend on the cluster.
@@ -22,7 +25,9 @@ func validateJob(g *preemption.Gang) error {
 	}
 	switch members := len(g.Members); {
 	case members == 0:
-		return fmt.Errorf("job %s has no members: list its pending pods", g)
+		return errors.New("the job has no members: list its pending pods")
+	case g.Policy > preemption.GangNeverPreempts:
+		return fmt.Errorf("job %s: Policy is %d: want one of the constants of GangPolicy", g, g.Policy)
 	case slices.Contains(g.Members, nil):
 		return fmt.Errorf("job %s: member %d is nil: remove it", g, slices.Index(g.Members, nil))
 	case g.MinCount < 0 || g.MinCount > members:
@@ -47,7 +52,7 @@ func validateJob(g *preemption.Gang) error {
 // addJob takes the members out of the draft's cluster, so that the search can put them in. The cluster validates
 // them on the way.
 func (d *draft) addJob(g *preemption.Gang) error {
-	d.job = &job{Gang: g}
+	d.job = &job{Gang: g, known: make(map[name]bool)}
 	nominees := make(map[name]bool)
 	for _, s := range d.sites {
 		for _, p := range d.cluster.NominatedTo(s.Name) {
@@ -55,8 +60,14 @@ func (d *draft) addJob(g *preemption.Gang) error {
 		}
 	}
 	for _, m := range g.Members {
+		held := d.cluster.Pod(m.Namespace, m.Name)
+		if now := cmp.Or(held, m); now.NodeName != "" || now.Termination != preemption.NotTerminating {
+			return fmt.Errorf("job %s: member %s is bound to a node, or terminating: list only pending pods", g, m)
+		}
+		d.job.known[nameOf(m)] = held != nil
+
 		// What the cluster knows of a nomination counts before what the pod says.
-		if nominees[nameOf(m)] || m.NominatedNode != "" && d.cluster.Pod(m.Namespace, m.Name) == nil {
+		if nominees[nameOf(m)] || m.NominatedNode != "" && held == nil {
 			d.job.nominated = true
 		}
 		if err := d.cluster.Nominate(m, ""); err != nil {

@@ -15,13 +15,9 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	filters := m.Filters
-	if filters == nil {
-		filters = preemption.DefaultFilters()
-	}
 	state := c.State()
 	d := &draft{
-		ctx: ctx, mover: *m, filters: filters, cluster: c.Clone(),
+		ctx: ctx, mover: *m, filters: m.filters(), cluster: c.Clone(),
 		resources: resourcesOf(c.Nodes()), groups: groupsOf(state), budgets: budgetsOf(state),
 		watches: make(selectorIndex[*watch]), limits: limitsOf(c), constrained: make(map[string]int),
 	}

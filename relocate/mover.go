@@ -11,8 +11,8 @@ import (
 
 // A Mover plans moves. It may be used concurrently if its functions may, and must not be modified meanwhile.
 type Mover struct {
-	// Filters say where a pod fits. Nil means [preemption.DefaultFilters]. Resource requests have to fit
-	// whether or not [preemption.NodeResources] is among them.
+	// Filters say where a pod fits. Nil means [preemption.DefaultFilters]. [preemption.NodeResources] is added
+	// if it is not among them, because resource requests always have to fit.
 	Filters []preemption.Filter
 	// Movable says which bound pods may be restarted. It is required. A terminating pod that it accepts counts
 	// as gone, so refuse the pods that are stuck in termination.
@@ -66,6 +66,17 @@ func (m *Mover) validate() error {
 		return fmt.Errorf("the Mover's filter %d is nil: remove it", slices.Index(m.Filters, nil))
 	}
 	return nil
+}
+
+func (m *Mover) filters() []preemption.Filter {
+	resources := preemption.NodeResources()
+	switch {
+	case m.Filters == nil:
+		return preemption.DefaultFilters()
+	case slices.ContainsFunc(m.Filters, func(f preemption.Filter) bool { return f.Name() == resources.Name() }):
+		return m.Filters
+	}
+	return append(slices.Clip(m.Filters), resources)
 }
 
 func validateCluster(c *preemption.Cluster) error {

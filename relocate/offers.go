@@ -62,7 +62,12 @@ func (list *offers) suit(p *pod, chain int) bool {
 	if list == nil || list.chain != chain || !slices.Equal(list.want, p.want) || !sameConstraints(list.pod, p) {
 		return false
 	}
-	return p.Constraints == nil || len(p.Constraints.PodAffinity)+len(p.Constraints.TopologySpread) == 0
+	return !dependsOnOthers(p.Pod)
+}
+
+// dependsOnOthers reports whether a node can become feasible for a pod because another pod has been placed.
+func dependsOnOthers(p *preemption.Pod) bool {
+	return p.Constraints != nil && len(p.Constraints.PodAffinity)+len(p.Constraints.TopologySpread) > 0
 }
 
 func (list *offers) push(more ...offer) {

@@ -1,6 +1,10 @@
 package relocate
 
 import (
+	"errors"
+	"fmt"
+	"slices"
+
 	"example.com/preemption"
 )
 
@@ -15,6 +19,7 @@ type Plan struct {
 
 	mover Mover
 	job   *preemption.Gang
+	known map[name]bool // see [job]
 }
 
 // A Move stops a pod and reserves a node for its replacement.
@@ -22,14 +27,40 @@ type Move struct {
 	Pod *preemption.Pod
 	To  *preemption.Node
 	// StandIn is a pending copy of the pod under another name. [Plan.Commit] nominates it, so that it holds
-	// the room and the quota until the replacement exists. Then remove the stand-in from the cluster, and
-	// nominate the replacement to the same node.
+	// the room and the quota until the replacement exists. Then call [Move.Replace].
 	StandIn *preemption.Pod
+}
+
+// Replace removes the stand-in from the cluster, and gives its nomination to the pending pod that replaces the moved
+// one. If the stand-in has lost its nomination, the replacement gets none and is scheduled like any new pod. After
+// an error the cluster is unchanged.
+//
+// A replacement with the name of the moved pod, as in a StatefulSet, can only come once that pod has been removed.
+func (m Move) Replace(c *preemption.Cluster, replacement *preemption.Pod) error {
+	if c == nil || m.StandIn == nil || m.To == nil {
+		return errors.New("relocate: replace: pass a cluster, and use a Move of a committed plan")
+	}
+	standIn := c.Pod(m.StandIn.Namespace, m.StandIn.Name)
+	switch {
+	case standIn == nil:
+		return fmt.Errorf("relocate: replace: the cluster has no stand-in %s: commit the plan, and replace each pod once",
+			m.StandIn)
+	case replacement != nil && nameOf(replacement) == nameOf(standIn):
+		return fmt.Errorf("relocate: replace: %s is the stand-in: pass the pod that the controller has created", standIn)
+	}
+	node := ""
+	if slices.Contains(c.NominatedTo(m.To.Name), standIn) {
+		node = m.To.Name
+	}
+	if err := c.Nominate(replacement, node); err != nil {
+		return fmt.Errorf("relocate: replace: %w", err)
+	}
+	return c.RemovePod(standIn.Namespace, standIn.Name)
 }
 
 // plan returns what the finished draft says, in the caller's own objects.
 func (d *draft) plan() *Plan {
-	plan := &Plan{mover: d.mover, job: d.job.Gang}
+	plan := &Plan{mover: d.mover, job: d.job.Gang, known: d.job.known}
 	for _, p := range d.job.members {
 		a := preemption.Assignment{Pod: p.Pod}
 		if p.at != nil {

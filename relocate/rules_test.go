@@ -96,6 +96,10 @@ func TestRules(t *testing.T) {
 			withGroup(s, group{Rack: true})
 			s.Pods[2].Node, s.Pods[3].Node = "a1", "a1"
 		}, "g1>b1 g2>b1 p>b1"},
+		{"an elastic group does so as a last resort", func(s *scene) {
+			withGroup(s, group{Min: 2, Rack: true})
+			s.Pods[2].Node, s.Pods[3].Node = "a1", "a1"
+		}, "g1>b1 g2>b1 p>b1"},
 		{"the job joins its running pods", func(s *scene) {
 			s.Rack, s.Job[0].Group, s.Pods[1].Fixed = true, "job", false
 			s.Pods = append(s.Pods, pod{Name: "head", Node: "b1", Group: "job"})

@@ -36,10 +36,28 @@ func (s *search) run() (*Plan, error) {
 			s.round(chain)
 		}
 	}
+	if s.best == nil && s.job.mayPreempt() {
+		s.roundWithWholeGroups()
+	}
 	if s.failed() {
 		return nil, s.err
 	}
 	return s.best, nil
+}
+
+// roundWithWholeGroups treats the elastic groups that have to stay within one domain as atomic. A pod that moves
+// alone is tied to its group's domain, but the whole group may change domains. That takes more moves, so it is the
+// last resort.
+func (s *search) roundWithWholeGroups() {
+	changed := false
+	for _, g := range s.groups {
+		if u := g.unit; g.within != "" && u != nil && u.restartable && u.minimum > 0 && u.running > u.minimum {
+			u.minimum, changed = 0, true
+		}
+	}
+	if changed {
+		s.round(longestChain)
+	}
 }
 
 // movesLeft returns how many more moves the draft may get and still beat the best plan.

@@ -32,7 +32,7 @@ func start(ctx context.Context, cluster *preemption.Cluster, pod *preemption.Pod
 		}
 		replacement := move.Pod.Clone()
 		replacement.NodeName = ""
-		if err := takeOver(cluster, move, replacement); err != nil {
+		if err := move.Replace(cluster, replacement); err != nil {
 			return nil, err
 		}
 		pending = append(pending, replacement)
@@ -43,14 +43,6 @@ func start(ctx context.Context, cluster *preemption.Cluster, pod *preemption.Pod
 		}
 	}
 	return plan, nil
-}
-
-// takeOver gives the replacement of a moved pod the room that its stand-in has held.
-func takeOver(cluster *preemption.Cluster, move relocate.Move, replacement *preemption.Pod) error {
-	if err := cluster.RemovePod(move.StandIn.Namespace, move.StandIn.Name); err != nil {
-		return err
-	}
-	return cluster.Nominate(replacement, move.To.Name)
 }
 
 // bind binds a planned pod once its node is free.
