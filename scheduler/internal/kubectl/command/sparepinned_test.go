@@ -23,6 +23,30 @@ profiles:
 		{"the best victims", oneNode, "", "explain p" + config("sparePinned: true, victims: Best"), 0, "^pod/api-1\n"},
 		{"two nodes by default", twoNodes, "", "explain p" + config(""), 0, "^pod/logs-1\n"},
 		{"two nodes", twoNodes, "", "explain p" + config("sparePinned: true"), 0, "^pod/api-1\n"},
+		{"the answer says so", oneNode, "", "explain p" + config("sparePinned: true"), 0, "the profile sets sparePinned"},
 		{"a simulation", twoNodes, "", "simulate" + config("sparePinned: true"), 0, "^pod/api-1\n"},
+	})
+}
+
+func TestArgumentsThatNoPluginReadsGetAWarning(t *testing.T) {
+	config := func(plugins, name, args string) string {
+		return "explain p --scheduler-config " + manifest(t, `
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles:
+- plugins: {`+plugins+`}
+  pluginConfig: [{name: `+name+`, args: {`+args+`}}]
+`)
+	}
+	const ours = "multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}"
+	cluster := fullNodes + podDoc("p", "Deployment", "", 100, 4, "")
+	runCases(t, []commandCase{
+		{"a misspelt name", cluster, "", config(ours, "Premption", "budgets: Respected"), 0, `"Premption" have no effect`},
+		{"not enabled", cluster, "", config("", "Preemption", "sparePinned: true"), 0, `"Preemption" have no effect`},
+	})
+	runSilentCases(t, []commandCase{
+		{"enabled", cluster, "", config(ours, "Preemption", "budgets: Respected"), 0, "no effect"},
+		{"the defaults", cluster, "", config("", "Preemption", "budgets: AsUpstream"), 0, "no effect"},
+		{"another plugin's", cluster, "", config(ours, "Other", "colour: red"), 0, "no effect"},
 	})
 }

@@ -31,6 +31,8 @@ type Config struct {
 	policy  decide.Policy
 	ignored []string
 	unknown []string // plugins
+	// withPolicy are the entries of pluginConfig that hold a policy, whatever their name.
+	withPolicy []string
 }
 
 // ReadConfig reads the profile of a scheduler, from a configuration or the ConfigMap that holds
@@ -121,14 +123,25 @@ func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedu
 			hard := func(c v1.TopologySpreadConstraint) bool { return c.WhenUnsatisfiable == v1.DoNotSchedule }
 			ignore(slices.ContainsFunc(args.DefaultConstraints, hard), "default constraints with DoNotSchedule")
 		}
-		if pc.Name == plugin.Name {
-			var err error
-			if c.policy, err = plugin.PolicyOf(pc.Args); err != nil {
-				return Config{}, fmt.Errorf("profile %s: plugin %s: %w", profile.SchedulerName, plugin.Name, err)
-			}
+		policy, err := plugin.PolicyOf(pc.Args)
+		if departs(policy) {
+			c.withPolicy = append(c.withPolicy, pc.Name)
 		}
+		if pc.Name != plugin.Name {
+			continue
+		}
+		if err != nil {
+			return Config{}, fmt.Errorf("profile %s: plugin %s: %w", profile.SchedulerName, plugin.Name, err)
+		}
+		c.policy = policy
 	}
 	return c, nil
+}
+
+// departs reports whether a policy can choose other victims than kube-scheduler.
+func departs(p decide.Policy) bool {
+	return p.Budgets != preemption.BudgetsAsUpstream || p.Victims != preemption.VictimsReprieve ||
+		p.MinRunTime > 0 || p.NeverEvict != nil || p.SparePinned
 }
 
 // applyConfig takes the policy of the plugin that preempts in the profile.
@@ -147,6 +160,12 @@ func (s *Situation) applyConfig() {
 		}
 		s.Note("the answer is that of %s: the profile's plugin %s is unknown, and may evict other pods or none", assumed, strings.Join(others, " and "))
 	}
+	for _, name := range c.withPolicy {
+		if !s.Plugins.PostFiltersWith(name) {
+			s.Note("the arguments of %q have no effect, because the profile enables no plugin of that name: "+
+				"enable %s, and give the arguments that name", name, plugin.Name)
+		}
+	}
 	switch {
 	case ours && upstream:
 		s.Note("the profile enables both DefaultPreemption and %s: the answer is that of %[1]s alone", plugin.Name)
@@ -157,7 +176,11 @@ func (s *Situation) applyConfig() {
 		s.Note("the profile has no preemption plugin, so nothing is evicted")
 	}
 	if c.policy.Budgets == preemption.BudgetsRespected && slices.ContainsFunc(s.Contents.Cluster.PodDisruptionBudgets, s.countedDifferently) {
-		s.Note("not modelled: for PDBs, %s also counts empty selectors and unlabelled pods, and may evict unready pods", plugin.Name)
+		s.Note("not modelled: a PDB has unready pods or a selector without matchLabels, and %s may choose other "+
+			"victims there, because it counts as the Eviction API does", plugin.Name)
+	}
+	if c.policy.SparePinned {
+		s.Note("this is not what kube-scheduler does: the profile sets sparePinned")
 	}
 	s.Evaluator.Victims, s.Evaluator.Budgets = c.policy.Victims, c.policy.Budgets
 }
