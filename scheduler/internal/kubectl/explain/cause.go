@@ -191,9 +191,13 @@ func gangCause(ctx context.Context, s *situation.Situation, g *Gang) (string, er
 	return fmt.Sprintf("its members fit one by one, but the nodes cannot hold %d of them together", g.MinCount), nil
 }
 
-// join joins the parts that are not empty.
+// join joins the parts that are not empty. A part that ends with a full stop loses it if another follows.
 func join(parts ...string) string {
-	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+	for i := range len(parts) - 1 {
+		parts[i] = strings.TrimSuffix(parts[i], ".")
+	}
+	return strings.Join(parts, "; ")
 }
 
 func appendNew(list []string, x string) []string {
