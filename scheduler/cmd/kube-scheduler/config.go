@@ -54,8 +54,9 @@ func checkArgs(all []configv1.PluginConfig) error {
 	return nil
 }
 
+// protects counts sparePinned too. It is only a preference, but DefaultPreemption would silently override it.
 func protects(p decide.Policy) bool {
-	return p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil
+	return p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil || p.SparePinned
 }
 
 // checkProfiles refuses a profile that protects pods and leaves DefaultPreemption enabled.
