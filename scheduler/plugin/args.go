@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -91,7 +92,7 @@ func parseArgs(in runtime.Object) (*Args, error) {
 	case nil:
 	case *runtime.Unknown:
 		if err := yaml.UnmarshalStrict(x.Raw, args); err != nil {
-			return nil, fmt.Errorf("args: %w", err)
+			return nil, fmt.Errorf("args: %w; %s", innermost(err), validArgs)
 		}
 	case *config.DefaultPreemptionArgs:
 		args.MinCandidateNodesPercentage, args.MinCandidateNodesAbsolute = &x.MinCandidateNodesPercentage, &x.MinCandidateNodesAbsolute
@@ -100,6 +101,18 @@ func parseArgs(in runtime.Object) (*Args, error) {
 	}
 	args.complete()
 	return args, args.validate()
+}
+
+const validArgs = "the arguments are budgets, violateBudgetsFromPriority (a number), victims, minRunTime, " +
+	"neverEvict (with matchLabels or matchExpressions), sparePinned and shadow (true or false), nodes, crossCheck, " +
+	"minCandidateNodesPercentage and minCandidateNodesAbsolute"
+
+// innermost drops the wrappers that tell a reader of YAML about its conversion to JSON.
+func innermost(err error) error {
+	if inner := errors.Unwrap(err); inner != nil {
+		return innermost(inner)
+	}
+	return err
 }
 
 // complete fills in kube-scheduler's defaults.

@@ -32,6 +32,7 @@ func TestArgs(t *testing.T) {
 		{"neverEvict: {matchExpressions: [{key: a, operator: Is}]}", `args.neverEvict.matchExpressions[0].operator: Invalid value: "Is"`},
 		{"violateBudgetsFromPriority: 7", "args.violateBudgetsFromPriority: Invalid value: 7: needs budgets: Respected"},
 		{`{"node":"All"}`, `unknown field "node"`},
+		{`{"neverEvict":{"app":"web"}}`, `args: json: unknown field "app"; the arguments are`},
 		{`{"minCandidateNodesPercentage":101}`, "args.minCandidateNodesPercentage: Invalid value: 101: not in valid range [0, 100]"},
 		{`{"minCandidateNodesPercentage":0,"minCandidateNodesAbsolute":0}`, "cannot be zero at the same time"},
 	} {
