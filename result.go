@@ -44,7 +44,7 @@ type Result struct {
 	// Terminating are the pods of the victims that are on their way out already.
 	Terminating []*Pod
 	// Waiting are the pods on Node that the preemptor waits for (waiting), the most
-	// important first. Those with [Pod.AwaitedOn] may be on other nodes. See [Result.GraceLeft].
+	// important first. Those with [Pod.AwaitedOn] may be on other nodes, or pending. See [Result.GraceLeft].
 	Waiting []*Pod
 	// ClearNominations are the pods of lower priority nominated to the node. They
 	// lose their claim to the room that is made. With tenants they are the nominees that yield to
@@ -160,6 +160,7 @@ func (c *Cluster) preempt(preemptor *Pod, best *Candidate) Result {
 // of another policy.
 type Contrast struct {
 	// Upstream is the decision with the zero values of Victims, Budgets, Orders and AnyPriority.
+	// Hooks such as Eligible and Compare apply to it too.
 	Upstream *Result
 	// Violations counts the pods of its victims whose eviction violates a budget,
 	// exactly.
