@@ -61,7 +61,10 @@ func contended(t *testing.T, seed uint64) simulate.World {
 	return w
 }
 
-// The rules do not rule out every cycle, but none is left among these clusters.
+// circleSeed is the one cluster that runs into the circle of TestCircleThroughByPriorityQueueIsReported.
+const circleSeed = 479
+
+// The rules do not rule out every cycle, but only a known one is left among these clusters.
 func TestClustersSettle(t *testing.T) {
 	t.Parallel()
 	clusters, evicting, gangs, endless := size.Of(150, 6000), 0, 0, 0
@@ -76,11 +79,46 @@ func TestClustersSettle(t *testing.T) {
 		}
 		if r.End != simulate.Settled {
 			endless++
-			t.Logf("seed %d: %s", seed, r.Ending())
+		}
+		if settled := r.End == simulate.Settled; settled == (seed == circleSeed) {
+			t.Errorf("seed %d: %s", seed, r.Ending())
 		}
 	}
 	t.Logf("%d clusters, %d with evictions, %d by gangs; %d never settle", clusters, evicting, gangs, endless)
-	if endless > 0 || evicting < clusters/3 || gangs < clusters/10 {
-		t.Error("want all to settle, evictions in a third, and by gangs in a tenth")
+	if evicting < clusters/3 || gangs < clusters/10 {
+		t.Error("want evictions in a third, and by gangs in a tenth")
+	}
+}
+
+// This is the circle of docs/tenants.md. The node holds three of the four pods, and each may evict the next.
+func TestCircleThroughByPriorityQueueIsReported(t *testing.T) {
+	settles := func(guaranteeOfAds preemption.Resources) bool {
+		allocatable := preemption.Resources{"gpu": 8, preemption.CPU: 6, preemption.PodCount: 99}
+		w := simulate.World{Cluster: fixture.NewCluster(t, preemption.ClusterState{
+			Nodes: []*preemption.Node{{Name: "n", Allocatable: allocatable}},
+			Queues: []*preemption.Queue{
+				{Name: "ads", Guarantee: guaranteeOfAds}, {Name: "research"}, {Name: "old", ByPriority: true}},
+		})}
+		for priority, x := range []struct {
+			queue string
+			gpus  int64
+		}{{"ads", 1}, {"ads", 0}, {"old", 1}, {"research", 1}} {
+			name := fmt.Sprint("p", priority)
+			w.Arrivals = append(w.Arrivals, simulate.Arrival{Pod: &preemption.Pod{
+				Name: name, UID: name, Owner: preemption.Owner{Kind: "ReplicaSet", Name: name}, Queue: x.queue,
+				Priority: int32(priority), Requests: preemption.Resources{"gpu": x.gpus, preemption.CPU: 2},
+			}})
+		}
+		r, err := simulate.Run(fixture.Strict(t), w)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.End == simulate.Settled
+	}
+	if settles(preemption.Resources{"gpu": 4}) {
+		t.Error("the circle is not reported")
+	}
+	if !settles(preemption.Resources{"gpu": 4, preemption.CPU: 4}) {
+		t.Error("it does not settle although ads is guaranteed its cpu too")
 	}
 }
