@@ -16,7 +16,9 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"example.com/preemption"
 	"example.com/preemption/internal/testkit/controlplane"
+	"example.com/preemption/kube"
 )
 
 // TestRandomBursts runs the same seeded bursts under the stock scheduler and under this one, with
@@ -53,7 +55,7 @@ func TestRandomBursts(t *testing.T) {
 					o := b.run(c.in(t), name != "stock", func() *controlplane.Process {
 						return c.start(binary, config+"podMaxBackoffSeconds: 1\n", "--leader-elect=false")
 					})
-					if name != "stock" && o.broken > 0 || name == "Respected+Best" && o.needless > 0 {
+					if name != "stock" && (o.broken > 0 || o.stuck > 0) || name == "Respected+Best" && o.needless > 0 {
 						t.Errorf("%+v", o)
 					}
 					sum.add(o)
@@ -68,12 +70,14 @@ type outcome struct {
 	pdbs, broken, evicted int
 	// needless are the pending preemptors that could run without breaking a PDB.
 	preemptors, pending, needless int
-	kills, failedDeletions        int
+	// stuck are the pending preemptors for which even the greedy choice has victims.
+	stuck                  int
+	kills, failedDeletions int
 }
 
 func (o *outcome) add(x outcome) {
 	*o = outcome{o.pdbs + x.pdbs, o.broken + x.broken, o.evicted + x.evicted, o.preemptors + x.preemptors, o.pending + x.pending,
-		o.needless + x.needless, o.kills + x.kills, o.failedDeletions + x.failedDeletions}
+		o.needless + x.needless, o.stuck + x.stuck, o.kills + x.kills, o.failedDeletions + x.failedDeletions}
 }
 
 const nodeCPU = 8
@@ -203,6 +207,7 @@ func (b *burst) run(c *cluster, keepsPDBs bool, start func() *controlplane.Proce
 	defer mu.Unlock()
 	pods = c.pods()
 	o.evicted, o.needless = len(b.pods)+len(b.preemptors), b.couldRun(pods, true)
+	o.stuck = b.greedyCouldRun(c.t, pods)
 	for _, pod := range pods {
 		if pod.DeletionTimestamp == nil {
 			o.evicted--
@@ -254,6 +259,48 @@ func (b *burst) couldRun(pods []v1.Pod, keepPDBs bool) (n int) {
 	}
 	for _, pod := range pods {
 		if pod.Spec.NodeName == "" && slices.ContainsFunc(b.nodes, func(node string) bool { return fitsOn(pod, node) }) {
+			n++
+		}
+	}
+	return n
+}
+
+// greedyCouldRun counts the pending pods for which the library's greedy choice makes room. It tells
+// a set of victims that the greedy choice misses from a pod that the plugin has forgotten.
+func (b *burst) greedyCouldRun(t testing.TB, pods []v1.Pod) (n int) {
+	var state preemption.ClusterState
+	for _, node := range b.nodes {
+		size := preemption.Resources{preemption.CPU: 1000 * nodeCPU, preemption.PodCount: 110}
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: node, Allocatable: size})
+	}
+	for _, pdb := range b.pdbs {
+		state.DisruptionBudgets = append(state.DisruptionBudgets, &preemption.PodDisruptionBudget{
+			Namespace: namespace, Name: pdb.value, Allowed: int32(pdb.count(pods) - pdb.minAvailable),
+			Selector: &preemption.Selector{MatchLabels: map[string]string{pdb.key: pdb.value}}})
+	}
+	var pending []*preemption.Pod
+	for _, pod := range pods {
+		converted, err := kube.Pod(&pod, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if running(pod) {
+			state.Pods = append(state.Pods, converted)
+		} else if pod.Spec.NodeName == "" {
+			pending = append(pending, converted)
+		}
+	}
+	cluster, err := preemption.NewCluster(state)
+	if err != nil {
+		t.Fatal(err)
+	}
+	evaluator := preemption.Evaluator{Budgets: preemption.BudgetsRespected}
+	for _, pod := range pending {
+		result, err := evaluator.Preempt(t.Context(), cluster, pod)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if result.Node != nil {
 			n++
 		}
 	}
