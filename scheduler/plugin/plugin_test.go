@@ -101,11 +101,19 @@ type setup struct {
 	groups    []*schedulingv1beta1.PodGroup
 }
 
+// snapshotOf sorts the nodes by name. NewSnapshot leaves their order to a map, and that order decides ties.
+func snapshotOf(pods []*v1.Pod, nodes []*v1.Node) *schedulercache.Snapshot {
+	snapshot := schedulercache.NewSnapshot(pods, nodes)
+	list, _ := snapshot.NodeInfos().List() // the snapshot's own slice; it cannot fail
+	slices.SortFunc(list, func(a, b fwk.NodeInfo) int { return strings.Compare(a.Node().Name, b.Node().Name) })
+	return snapshot
+}
+
 func newBench(t testing.TB, s setup, preemptor *v1.Pod) *bench {
 	t.Helper()
 	metrics.Register()
 	client := fake.NewSimpleClientset()
-	b := &bench{t: t, factory: informers.NewSharedInformerFactory(client, 0), snapshot: schedulercache.NewSnapshot(s.pods, s.nodes), nominated: nominator{}, logger: klog.Background()}
+	b := &bench{t: t, factory: informers.NewSharedInformerFactory(client, 0), snapshot: snapshotOf(s.pods, s.nodes), nominated: nominator{}, logger: klog.Background()}
 	b.client, b.activated = client, make(activator, 100)
 	ctx, stop := context.WithCancel(context.Background())
 	t.Cleanup(stop)
@@ -649,7 +657,7 @@ func TestStateCannotBeFollowed(t *testing.T) {
 		pods []*v1.Pod
 		want decide.Outcome
 	}{{s.pods, decide.Preempts}, {append(s.pods, bad), decide.Left}, {s.pods, decide.Preempts}} {
-		*b.snapshot = *schedulercache.NewSnapshot(c.pods, s.nodes)
+		*b.snapshot = *snapshotOf(c.pods, s.nodes)
 		got, status, _ := b.postFilter(preemptor)
 		if d := b.last(); got != "n1" || d.Outcome != c.want {
 			t.Errorf("%d pods: node %q, %s (%s), %v: want n1, %s", len(c.pods), got, d.Outcome, d.Reason, status, c.want)

@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 	fwk "k8s.io/kube-scheduler/framework"
-	schedulercache "k8s.io/kubernetes/pkg/scheduler/backend/cache"
 
 	"example.com/preemption/scheduler/decide"
 )
@@ -64,7 +63,7 @@ func (b *policyBench) replacePods(nodes []*v1.Node, pods ...*v1.Pod) {
 			b.fatal(err)
 		}
 	}
-	*b.snapshot = *schedulercache.NewSnapshot(pods, nodes)
+	*b.snapshot = *snapshotOf(pods, nodes)
 }
 
 // afterBackoff schedules a pod once it has been activated.

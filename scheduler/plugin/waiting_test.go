@@ -9,7 +9,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	schedulercache "k8s.io/kubernetes/pkg/scheduler/backend/cache"
 
 	"example.com/preemption/scheduler/decide"
 )
@@ -97,7 +96,7 @@ func TestBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
 		refill.Spec.SchedulerName = scheduler
 		b.fatal(b.pods.Add(refill))
 		b.fatal(b.client.Tracker().Add(refill))
-		*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill, s.pods[1]}, s.nodes)
+		*b.snapshot = *snapshotOf([]*v1.Pod{refill, s.pods[1]}, s.nodes)
 		if !backsOff {
 			b.wantEvicts(urgent("a"), "n1", "refill")
 			continue
@@ -124,12 +123,12 @@ func TestGroupBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
 		refill.Spec.SchedulerName, slow.DeletionTimestamp = "other", new(metav1.Now())
 		slow.Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
 		b.fatal(errors.Join(b.pods.Add(refill), b.client.Tracker().Add(refill)))
-		*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill, slow}, s.nodes)
+		*b.snapshot = *snapshotOf([]*v1.Pod{refill, slow}, s.nodes)
 		if status := b.scheduleGang(member); !status.IsSuccess() || b.requests() != "" {
 			t.Fatalf("%v, requests %q; want it to wait", status, b.requests())
 		}
 
-		*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill}, s.nodes)
+		*b.snapshot = *snapshotOf([]*v1.Pod{refill}, s.nodes)
 		if status := b.scheduleGang(member); !strings.Contains(status.Message(), "backing off for 10s because a pod of scheduler other") || b.requests() != "" {
 			t.Errorf("%v, requests %q; want a back-off", status, b.requests())
 		}
@@ -151,7 +150,7 @@ func TestWaitingGroupHasMadeNoRoom(t *testing.T) {
 	refill := pod("refill", "n1", 10, 1000, 1)
 	refill.Spec.SchedulerName = "other"
 	b.fatal(errors.Join(b.pods.Add(refill), b.client.Tracker().Add(refill)))
-	*b.snapshot = *schedulercache.NewSnapshot([]*v1.Pod{refill}, s.nodes)
+	*b.snapshot = *snapshotOf([]*v1.Pod{refill}, s.nodes)
 	if status := b.scheduleGang(member); b.requests() != "delete refill" {
 		t.Errorf("%v, requests %q; want refill evicted without a back-off", status, b.requests())
 	}
