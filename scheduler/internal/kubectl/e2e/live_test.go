@@ -70,6 +70,7 @@ func (c *cluster) compareRefusals(t *testing.T) {
 		return ""
 	}
 	c.Kubectl(t, "", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted")
+	defer c.Kubectl(t, "", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce-")
 	web := deploy("web", "low", 1).with("hostPID: true,")
 	_, predicted, _ := strings.Cut(lacks("web", "explain", "--pod-file", tempFile(t, web.String())), "namespace "+namespace+": ")
 	if predicted == "" {
