@@ -25,7 +25,7 @@ func (c *gangChain) addUp() (finding, error) {
 	if !c.surveyForProof() {
 		return finding{}, nil
 	}
-	if b := t.plan.OverLimit(); !t.costToFix(b, reclaim.IfClaimed).Reachable() {
+	if b := t.plan.OverLimit(); !t.canFix(b) {
 		return finding{c.refusal(t.breachStatus(b)), provedBest}, t.Err()
 	}
 	if !c.sorted.resources || len(c.domains) == 0 {
@@ -67,9 +67,7 @@ func (q *gangQuery) surveyForProof() bool {
 	pods := q.cluster.queues.members
 	t.plan.SurveyIf(pods, func(reclaim.Breach) bool { return true })
 	clear(t.pools)
-	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool {
-		return !t.costToFix(b, reclaim.IfClaimed).Reachable()
-	})
+	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool { return !t.canFix(b) })
 	t.plan.SurveyIf(pods, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
 	clear(t.pools)
 	return true

@@ -124,6 +124,27 @@ func (b *nodeBounds) borrowedEnough() bool {
 	return missing <= 0
 }
 
+// canFix reports whether some victims could fix a breach. It stops once it has seen enough of them, so it is
+// far quicker than costToFix where a whole department is in question.
+func (t *tenancy) canFix(b reclaim.Breach) bool {
+	if !b.Found() {
+		return true
+	}
+	if b.Owed == 0 || t.frozen {
+		return false
+	}
+	missing := b.Owed
+	for e := range t.evictionsUnder(b.Queue) {
+		if !e.Taken() && t.plan.AccessTo(e) <= reclaim.IfClaimed {
+			missing -= t.plan.Fixes(e, b)
+		}
+		if missing <= 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // costToFix bounds the cost of the victims that fix a breach, of up to that access.
 func (t *tenancy) costToFix(b reclaim.Breach, most reclaim.Access) score.Plan {
 	if !b.Found() {

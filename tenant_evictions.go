@@ -3,6 +3,7 @@ package preemption
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 
 	"example.com/preemption/internal/quota"
@@ -156,19 +157,7 @@ func (t *tenancy) Pool(queue int) []*eviction {
 	if list, known := t.pools[queue]; known {
 		return list
 	}
-	var list []*eviction
-	seen := make(map[*groupUnit]bool)
-	for _, id := range t.podsUnder(queue) {
-		if !t.inQuestion(id) {
-			continue
-		}
-		if u := t.cluster.unitOf[id]; u == nil {
-			list = t.appendPod(list, id)
-		} else if !seen[u] {
-			seen[u] = true
-			list = t.appendUnit(list, u)
-		}
-	}
+	list := slices.Collect(t.evictionsUnder(queue))
 
 	// Pod numbers depend on the cluster's history, which must not decide between equals.
 	slices.SortFunc(list, func(a, b *eviction) int {
@@ -178,6 +167,31 @@ func (t *tenancy) Pool(queue int) []*eviction {
 	t.Sort(list)
 	t.pools[queue] = list
 	return list
+}
+
+// evictionsUnder yields the evictions of a pool in no particular order, and makes each only when it is needed.
+func (t *tenancy) evictionsUnder(queue int) iter.Seq[*eviction] {
+	return func(yield func(*eviction) bool) {
+		var ofPod []*eviction
+		seen := make(map[*groupUnit]bool)
+		for _, id := range t.podsUnder(queue) {
+			if !t.inQuestion(id) {
+				continue
+			}
+			ofPod = ofPod[:0]
+			if u := t.cluster.unitOf[id]; u == nil {
+				ofPod = t.appendPod(ofPod, id)
+			} else if !seen[u] {
+				seen[u] = true
+				ofPod = t.appendUnit(ofPod, u)
+			}
+			for _, e := range ofPod {
+				if !yield(e) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func (t *tenancy) podsUnder(queue int) []int32 {

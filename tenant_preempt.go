@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"example.com/preemption/internal/best"
-	"example.com/preemption/internal/reclaim"
 	"example.com/preemption/internal/score"
 )
 
@@ -215,7 +214,7 @@ func (a *podArbiter) complete(r *Result) {
 
 func (a *podArbiter) whyUnhelpful() string {
 	t := a.fixed
-	if b := t.plan.OverLimit(); !t.costToFix(b, reclaim.IfClaimed).Reachable() {
+	if b := t.plan.OverLimit(); !t.canFix(b) {
 		return t.describe(b)
 	}
 	if t.gaveUp() {
@@ -238,9 +237,7 @@ func (a *podArbiter) whyUnhelpful() string {
 
 // gaveUp reports whether the survey has given up on a claim that victims could have earned.
 func (t *tenancy) gaveUp() bool {
-	return slices.ContainsFunc(t.plan.Forgone(), func(b reclaim.Breach) bool {
-		return t.costToFix(b, reclaim.IfClaimed).Reachable()
-	})
+	return slices.ContainsFunc(t.plan.Forgone(), t.canFix)
 }
 
 // preemptByBounds is preemptFast for a cluster with tenants, where priority bounds nothing. It
