@@ -68,6 +68,14 @@ func contrasts(nodes, small int) (list []contrast) {
 	}
 	add("gang/one node too few", 64, false, func(p *pod, node int) { p.Fixed = node >= 63 })
 	add("rack/one node too few", 16, true, func(p *pod, node int) { p.Fixed = node%20 >= 15 })
+
+	// One elastic group that keeps to a rack adds the search's last round to every refusal.
+	add("pod/tied pods and an elastic group", 1, false, func(p *pod, _ int) { p.Pinned = true })
+	s := list[len(list)-1].refusal
+	s.Groups = []group{{Name: "elastic", Min: 1, Rack: true}}
+	for _, name := range []string{"e1", "e2"} {
+		s.Pods = append(s.Pods, pod{Name: name, Node: s.Nodes[0].Name, Group: "elastic"})
+	}
 	return list
 }
 
