@@ -59,8 +59,12 @@ func causeOf(ctx context.Context, s *situation.Situation, r *Report) (string, er
 // infeasible says why no node is feasible: the scheduler's count of reasons, and what is behind it.
 func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout) (string, error) {
 	pod := x.Preemptor
+	short, err := shortfalls(s, x)
+	if err != nil {
+		return "", err
+	}
 	if node := situation.PinnedTo(pod); node != "" {
-		return join(slices.Concat([]string{rejectedByKubelet(x, node)}, selectors(x), shortfalls(s, x))...), nil
+		return join(slices.Concat([]string{rejectedByKubelet(x, node)}, selectors(x), short)...), nil
 	}
 	event, err := message(s, x)
 	if err != nil {
@@ -81,7 +85,7 @@ func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout)
 		return "", err
 	}
 	blocked, err := roll.blocks(s, x)
-	return join(slices.Concat(parts, details, []string{blocked}, selectors(x), shortfalls(s, x))...), err
+	return join(slices.Concat(parts, details, []string{blocked}, selectors(x), short)...), err
 }
 
 func rejectedByKubelet(x *preemption.Examination, node string) string {

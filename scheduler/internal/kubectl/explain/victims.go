@@ -3,7 +3,6 @@ package explain
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
@@ -91,15 +90,4 @@ func requests(p *preemption.Pod) map[string]string {
 		m[name] = Amount(name, n)
 	}
 	return m
-}
-
-// Amount writes an amount of a resource as Kubernetes does.
-func Amount(name string, n int64) string {
-	switch name {
-	case preemption.CPU:
-		return resource.NewMilliQuantity(n, resource.DecimalSI).String()
-	case preemption.Memory, preemption.EphemeralStorage:
-		return resource.NewQuantity(n, resource.BinarySI).String()
-	}
-	return resource.NewQuantity(n, resource.DecimalSI).String()
 }

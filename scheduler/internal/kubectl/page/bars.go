@@ -125,11 +125,12 @@ func barOf(s *situation.Situation, r *explain.Report, n *preemption.Node, victim
 	}
 	scale := wide / float64(max(allocatable, used, kept+request, 1))
 	b := bar{Node: n.Name, Chosen: n == r.Examination.Node, End: float64(allocatable) * scale}
+	unit := explain.UnitFor(resource, request, allocatable, used)
 	at := int64(0)
 	var words []string
 	for _, p := range pods {
 		amount := p.Requests[resource]
-		label := fmt.Sprintf("%s, priority %d, %s %s", p, p.Priority, resource, explain.Amount(resource, amount))
+		label := fmt.Sprintf("%s, priority %d, %s %s", p, p.Priority, resource, explain.UnitFor(resource, amount).Up(amount))
 		if victims[p] {
 			label += ", a victim"
 		}
@@ -141,14 +142,14 @@ func barOf(s *situation.Situation, r *explain.Report, n *preemption.Node, victim
 	}
 	b.Request = part{
 		X: float64(kept) * scale, Width: float64(request) * scale,
-		Label: fmt.Sprintf("asked for: %s %s", resource, explain.Amount(resource, request)),
+		Label: fmt.Sprintf("asked for: %s %s", resource, unit.Up(request)),
 	}
 	fits := "it does not fit beside the pods that stay"
 	if kept+request <= allocatable {
 		fits = "it fits beside the pods that stay, as far as " + resource + " goes"
 	}
-	b.Says = fmt.Sprintf("%s of %s %s free; %s asked for: %s.", explain.Amount(resource, max(allocatable-used, 0)),
-		explain.Amount(resource, allocatable), resource, explain.Amount(resource, request), fits)
+	b.Says = fmt.Sprintf("%s of %s %s free; %s asked for: %s.", unit.Down(allocatable-used),
+		unit.Down(allocatable), resource, unit.Up(request), fits)
 	if len(words) > 0 {
 		b.Says += " Pods: " + strings.Join(words, "; ") + "."
 	}

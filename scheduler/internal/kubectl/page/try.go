@@ -119,7 +119,7 @@ func nearest(r *explain.Report) (resource, amount string) {
 		s := n.Shortfalls[0]
 		free := s.Allocatable - s.Used
 		if missing := float64(s.Requested-free) / float64(s.Requested); free > 0 && s.Resource != preemption.PodCount && missing < best {
-			best, resource, amount = missing, s.Resource, explain.Amount(s.Resource, free)
+			best, resource, amount = missing, s.Resource, explain.UnitFor(s.Resource, s.Requested, free).Down(free)
 		}
 	}
 	return resource, amount

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/explain"
 	"example.com/preemption/scheduler/internal/kubectl/history"
 )
 
@@ -161,7 +162,7 @@ func (p *Printer) Risk(e *explanation.EvictionRisk) error {
 	w.section("Its rank on the node")
 	w.paragraph("  ", fmt.Sprintf("number %d of %d in eviction order, PDBs aside", e.Rank, e.RankOf), plain)
 	if e.LowestPriority != nil && len(e.Spared) > 0 {
-		spared := strings.TrimPrefix(amounts(e.Spared), "requests ")
+		spared := rounded(e.Spared, explain.Unit.Down)
 		w.paragraph("  ", fmt.Sprintf("a preemptor of priority %d that requests no more than this on the node spares it: %s", *e.LowestPriority, spared), plain)
 	}
 	w.section("What protects it, and what does not")

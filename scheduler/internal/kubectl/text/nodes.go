@@ -145,8 +145,9 @@ func shortfalls(list []preemption.Shortfall) string {
 	var parts []string
 	for _, s := range list {
 		free := s.Allocatable - s.Used
+		unit := explain.UnitFor(s.Resource, s.Requested, free, s.Allocatable)
 		parts = append(parts, fmt.Sprintf("short of %s %s (%s of %s free)",
-			explain.Amount(s.Resource, s.Requested-free), s.Resource, explain.Amount(s.Resource, free), explain.Amount(s.Resource, s.Allocatable)))
+			unit.Up(s.Requested-free), s.Resource, unit.Down(free), unit.Down(s.Allocatable)))
 	}
 	return strings.Join(parts, ", ")
 }

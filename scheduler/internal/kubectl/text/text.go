@@ -290,6 +290,14 @@ func (p *Printer) warnings(w *writer, list []string) {
 
 // amounts lists requests: cpu and memory, then the others by name.
 func amounts(requests map[string]string) string {
+	if len(requests) == 0 {
+		return "requests nothing"
+	}
+	return "requests " + rounded(requests, explain.Unit.Up)
+}
+
+// rounded lists amounts in readable units, cpu and memory first.
+func rounded(requests map[string]string, round func(explain.Unit, int64) string) string {
 	names := make([]string, 0, len(requests))
 	for name := range requests {
 		names = append(names, name)
@@ -302,12 +310,9 @@ func amounts(requests map[string]string) string {
 	})
 	var parts []string
 	for _, name := range names {
-		parts = append(parts, name+" "+requests[name])
+		parts = append(parts, name+" "+explain.Rounded(name, requests[name], round))
 	}
-	if len(parts) == 0 {
-		return "requests nothing"
-	}
-	return "requests " + strings.Join(parts, ", ")
+	return strings.Join(parts, ", ")
 }
 
 func rank(resource string) int {

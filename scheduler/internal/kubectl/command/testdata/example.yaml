@@ -82,4 +82,4 @@ warnings:
   evictions that they cause in turn: 1'
 - 'the replacement of kube-system/logs-node-c stays pending: 0/4 nodes are available:
   1 Insufficient cpu, 3 node(s) were not the pod''s target node; the pod requests
-  1 cpu, but the nodes that lack it have at most 500m free'
+  1000m cpu, but the nodes that it could otherwise use have at most 500m free'
