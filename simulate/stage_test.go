@@ -66,3 +66,27 @@ func TestStages(t *testing.T) {
 		})
 	}
 }
+
+func TestALaterStageDeletesAWorkload(t *testing.T) {
+	for _, kind := range []string{"Deployment", "StatefulSet", "DaemonSet"} {
+		for name, want := range map[string]int{"app": 2, "another": 0} {
+			t.Run(kind+"/"+name, func(t *testing.T) {
+				world, app := controlled(t, kind, 2, false)
+				empty := &simulate.Workload{Namespace: app.Namespace, Owner: preemption.Owner{Kind: kind, Name: name}, Stage: 1}
+				world.Workloads = append(world.Workloads, empty)
+				events, r := churn(t, world)
+				succeeded := 0
+				for _, p := range r.Pods {
+					if p.Succeeded {
+						succeeded++
+					}
+				}
+				left := len(r.Cluster().State().Pods)
+				if succeeded != want || left != 2-want || len(r.Workloads)+len(r.Down) > 0 {
+					t.Errorf("%d pods succeeded and %d are left, want %d and %d; events %q, lacking %v, down %v",
+						succeeded, left, want, 2-want, events, r.Workloads, r.Down)
+				}
+			})
+		}
+	}
+}

@@ -31,6 +31,9 @@ type Workload struct {
 	Job     JobPolicy
 	// Stage delays the controller. Stage 0 begins at the start, and each further one when nothing
 	// is left to happen. Until then the workload neither changes nor replaces its pods.
+	//
+	// To delete a workload at a later stage, add one with the same namespace and owner that has no
+	// members, replicas or slots. Pods that are healthy at that moment count as succeeded.
 	Stage int
 }
 
@@ -82,6 +85,7 @@ type controller struct {
 	*Workload
 	members []*life // once adopted; may include pods that are gone
 	adopted bool
+	deleted bool    // by a later stage
 	vacant  []*line // that lost their pod and await another
 	dirty   bool
 	serial  int    // of the last pod name
@@ -115,7 +119,7 @@ func (w *controller) countHealthy(n int) {
 		return
 	}
 	w.healthy += n
-	wantsPods := w.Replicas > 0 || len(w.Slots) > 0
+	wantsPods := !w.deleted && (w.Replicas > 0 || len(w.Slots) > 0)
 	w.down = w.down || w.healthy == 0 && wantsPods
 }
 
@@ -199,6 +203,9 @@ func (s *Simulation) sync(w *controller) error {
 	}
 	w.members = slices.DeleteFunc(w.members, func(l *life) bool { return l.phase == phaseGone })
 	w.refusal = ""
+	if w.deleted {
+		return s.syncDeleted(w)
+	}
 	switch w.Owner.Kind {
 	case "StatefulSet":
 		return s.syncStatefulSet(w)
