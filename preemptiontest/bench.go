@@ -90,6 +90,9 @@ func (b *bench) ask(run preemption.DryRun, past []step) (answer, bool) {
 		b.note(lawNoError, b.node.Name, "%s: Fits: %v", after(past), err)
 		return answer{}, false
 	}
+	if first.status.Fits() && len(first.status.Reasons) > 0 {
+		b.note(lawCode, b.node.Name, "%s: the reason is %q", after(past), first.status.Message())
+	}
 	second, err := askOnce(run)
 	if err != nil || !second.equal(first) {
 		b.note(lawRepeatable, b.node.Name, "%s: first %v, then %v, error %v", after(past), first, second, err)

@@ -20,6 +20,7 @@ import (
 // preemptor, the node and the steps that led there, or nil:
 //
 //   - No step fails.
+//   - A Status with Reasons has a Code. Without one it would count as a fit.
 //   - Fits gives the same answer when asked again, and asking has no effect on
 //     later answers.
 //   - Add undoes Remove, and Remove undoes Add, in any order.
@@ -66,6 +67,7 @@ func TestFilter(f preemption.Filter, view preemption.View, preemptors ...*preemp
 // The laws, as they are named in errors.
 const (
 	lawNoError     = "no step may fail"
+	lawCode        = "a Status with Reasons must set Code, or it counts as a fit"
 	lawRepeatable  = "Fits must give the same answer again"
 	lawNoEffect    = "Fits must have no effect on later answers"
 	lawUndo        = "Add and Remove must undo each other in any order"

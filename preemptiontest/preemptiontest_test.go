@@ -149,6 +149,9 @@ func TestBrokenFilters(t *testing.T) {
 		{"Add fails", counting{add: func(*countingRun, *preemption.Pod) error { return errBroken }}, "no step may fail: preemptor default/web, node n1: after remove default/a on n1: add default/a on n1: broken"},
 		{"Remove fails", counting{remove: func(*countingRun, *preemption.Pod) error { return errBroken }}, "no step may fail: preemptor default/web, node n1: at first: remove default/a on n1: broken"},
 		{"Fits fails", counting{fits: func(*countingRun) error { return errBroken }}, "no step may fail: preemptor default/web, node n1: at first: Fits: broken"},
+		{"a refusal has no code", preemption.FilterFunc(func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
+			return preemption.Status{Reasons: []string{"no licence"}}
+		}), `a Status with Reasons must set Code, or it counts as a fit: preemptor default/web, node n1: at first: the reason is "no licence"`},
 		{"Fits alternates", counting{fits: func(r *countingRun) error { r.limit = 5 - r.limit; return nil }}, "Fits must give the same answer again: preemptor default/web, node n1: at first:"},
 		{"Fits wears out", counting{fits: func(r *countingRun) error { // the tenth answer is another, and so are those that follow
 			if r.asked++; r.asked == 10 {
