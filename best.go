@@ -56,18 +56,19 @@ func SelectBestVictimsOnNode(c NodeCase, orders ...Order) (Selection, error) {
 	// the search, and none counts as monotone where a victim has pods on other nodes.
 	sortByImportance(victims, c.Compare)
 	withoutQuirks(c.DryRun)
-	test := c.fitTest()
+	test, err := c.fitTest()
+	if err != nil {
+		return Selection{}, err
+	}
+	if c.lacksNode() {
+		return Selection{}, c.invalid(nil, errNoCaseNode)
+	}
 	p := best.Problem{Order: order, Respect: c.BudgetPolicy == BudgetsRespected, Steps: bestSteps}
 	numbers := c.pose(&p, test, victims)
 	p.Monotone = numbers || c.Monotone && !slices.ContainsFunc(victims, c.spans)
 
 	// With all of them gone it fits, or no monotone filter lets it fit at all.
-	for _, v := range victims {
-		if err := test.remove(v); err != nil {
-			return Selection{}, err
-		}
-	}
-	status, err := test.fits()
+	status, err := fitsWithout(test, victims)
 	if err != nil {
 		return Selection{}, err
 	}
@@ -131,7 +132,7 @@ func (c *NodeCase) unanswered(test *fitTest, s Selection, victims []*Victim) (Se
 	case asIs.Fits():
 		return Selection{Exact: true}, nil
 	}
-	_, s.Protected = protect(victims, c.cover(victims))
+	_, s.Protected = protect(victims, c.Release.coverage(victims, c.Budgets))
 	c.Trace.protected(c.Node, s.Protected)
 	s.Status = protectedStatus(s.Protected)
 	return s, nil
@@ -200,11 +201,8 @@ func (c *NodeCase) pose(p *best.Problem, test *fitTest, victims []*Victim) (numb
 		}
 	}
 
-	// Budgets by the numbers that the victims' sets of them use.
-	cover := c.cover(victims)
-	for _, b := range cover.budgets {
-		p.Left = append(p.Left, int64(b.Allowed))
-	}
+	cover := c.Release.coverage(victims, c.Budgets)
+	numberOf := numberBudgets(p, victims, cover)
 
 	// A unit costs all of its pods, wherever they run; only those on this node free
 	// anything here.
@@ -212,8 +210,12 @@ func (c *NodeCase) pose(p *best.Problem, test *fitTest, victims []*Victim) (numb
 		u := best.Unit{Cost: scoreOf([]*Victim{v})}
 		freed := make([]int64, len(dims))
 		for i, x := range v.Pods {
-			if over := bearing(cover, x); len(over) > 0 {
-				u.Covers = append(u.Covers, over)
+			var charged []int32
+			for _, b := range cover[x] {
+				charged = append(charged, numberOf[b])
+			}
+			if charged != nil {
+				u.Covers = append(u.Covers, charged)
 			}
 			if !sameNode(v.Nodes[i], c.Node) {
 				continue
@@ -229,18 +231,20 @@ func (c *NodeCase) pose(p *best.Problem, test *fitTest, victims []*Victim) (numb
 	return a.whole
 }
 
-// bearing returns the budgets over a pod that do not list it as disrupted.
-func bearing(cover coverage, p *Pod) []int32 {
-	if len(cover.budgets) == 0 {
-		return nil
-	}
-	var list []int32
-	for _, i := range cover.over(p) {
-		if !slices.Contains(cover.budgets[i].Disrupted, p.Name) {
-			list = append(list, int32(i))
+// numberBudgets enters the victims' PDBs into a problem, and returns the number that each has there.
+func numberBudgets(p *best.Problem, victims []*Victim, cover coverage) map[*PodDisruptionBudget]int32 {
+	numbers := make(map[*PodDisruptionBudget]int32)
+	for _, v := range victims {
+		for _, pod := range v.Pods {
+			for _, b := range cover[pod] {
+				if _, known := numbers[b]; !known {
+					numbers[b] = int32(len(p.Left))
+					p.Left = append(p.Left, int64(b.Allowed))
+				}
+			}
 		}
 	}
-	return list
+	return numbers
 }
 
 // arithmetic is what dry runs of the built-in filters know in numbers. It is read

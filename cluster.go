@@ -206,11 +206,7 @@ func (c *Cluster) Groups() *Groups { return c.groups }
 // DisruptionBudgets returns the budgets in the order in which they are charged,
 // in a new slice.
 func (c *Cluster) DisruptionBudgets() []*PodDisruptionBudget {
-	var budgets []*PodDisruptionBudget
-	for _, e := range c.budgets.inOrder() {
-		budgets = append(budgets, e.budget)
-	}
-	return budgets
+	return budgetsOf(c.budgets.inOrder())
 }
 
 // State returns a state that [NewCluster] makes an equal cluster of: for a bug

@@ -215,56 +215,52 @@ func (c *Cluster) classify(victims []*Victim) ([]Violation, []*Victim) {
 	return c.release.classify(victims, c.coverage(victims))
 }
 
-// coverage returns which budgets are over the pods of these victims, as found
-// before. Only budgets that cover one of them take part, so the cost does not
-// depend on how many others there are.
+// coverage is [Release.coverage] with the cluster's PDBs. It reads the index and matches no selector.
 func (c *Cluster) coverage(victims []*Victim) coverage {
 	if c.budgets.count() == 0 {
-		return coverage{}
+		return nil
 	}
-	// Mostly the pods are asked about in the order in which they come here, and so looked
-	// for by name no more than once.
-	type covered struct {
-		pod *Pod
-		set int32
-	}
-	seen := make([]covered, 0, len(victims))
-	relevant := make([]*budgetEntry, 0, len(victims))
+	cover := make(coverage)
+	lists := make(map[int32][]*PodDisruptionBudget) // pods under the same PDBs share one list
 	for _, v := range victims {
 		for _, p := range v.Pods {
-			var set int32
-			if v.number > 0 {
-				set = c.pods.at(v.number - 1).cover
-			} else {
-				set = c.coverOf(p)
+			set := c.coverOf(p)
+			if set == noCover {
+				continue
 			}
-			seen = append(seen, covered{p, set})
-			relevant = append(relevant, c.covers.budgets(set)...)
+			if lists[set] == nil {
+				lists[set] = budgetsOf(c.covers.budgets(set))
+			}
+			cover[p] = lists[set]
 		}
 	}
-	slices.SortFunc(relevant, compareOrder)
-	relevant = slices.Compact(relevant)
-	budgets := make([]*PodDisruptionBudget, len(relevant))
-	for i, b := range relevant {
-		budgets[i] = b.budget
+	return cover
+}
+
+// budgetsCovering returns the PDBs that the eviction of these victims is charged to, in the order of charging.
+func (c *Cluster) budgetsCovering(victims []*Victim) []*PodDisruptionBudget {
+	if c.budgets.count() == 0 {
+		return nil
 	}
-	var scratch []int
-	next := 0
-	return coverage{budgets, func(p *Pod) []int {
-		var set int32
-		if next < len(seen) && seen[next].pod == p {
-			set = seen[next].set
-			next++
-		} else {
-			set = c.coverOf(p)
+	var entries []*budgetEntry
+	for _, v := range victims {
+		for _, p := range v.Pods {
+			entries = append(entries, c.covers.budgets(c.coverOf(p))...)
 		}
-		scratch = scratch[:0]
-		for _, b := range c.covers.budgets(set) {
-			i, _ := slices.BinarySearchFunc(relevant, b, compareOrder)
-			scratch = append(scratch, i)
-		}
-		return scratch
-	}}
+	}
+	slices.SortFunc(entries, compareOrder)
+	return budgetsOf(slices.Compact(entries))
+}
+
+func budgetsOf(entries []*budgetEntry) []*PodDisruptionBudget {
+	if len(entries) == 0 {
+		return nil
+	}
+	budgets := make([]*PodDisruptionBudget, len(entries))
+	for i, e := range entries {
+		budgets[i] = e.budget
+	}
+	return budgets
 }
 
 // coverOf returns the set of budgets over a pod. An extender may name one that the cluster lacks.

@@ -1,91 +1,65 @@
 package preemption
 
-import "slices"
+import (
+	"iter"
+	"slices"
+)
 
-// victimsOn is [Release.Victims] for a node of the cluster, from what is
-// compiled. Single pods are put together afresh, in a few allocations for all.
-func (c *Cluster) victimsOn(s *nodeSlot) []*Victim { return c.victimsIn(new(victimRoom), s) }
-
-// A victimRoom is memory for the victims of one node after the other.
-type victimRoom struct {
-	units []*Victim
-	plain []Victim // plain[i] is the pod pods[i] on the one node in on
-	pods  []*Pod
-	on    []*Node
-}
-
-// borrowRoom returns a room that no other query uses until returnRoom.
-func (c *Cluster) borrowRoom() *victimRoom {
-	if room, ok := c.engine.lazy.rooms.Get().(*victimRoom); ok {
-		return room
-	}
-	return new(victimRoom)
-}
-
-func (c *Cluster) returnRoom(room *victimRoom) { c.engine.lazy.rooms.Put(room) }
-
-// victimsIn is victimsOn in memory given, which its next call overwrites.
-func (c *Cluster) victimsIn(room *victimRoom, s *nodeSlot) []*Victim {
-	room.clear(s)
+// victimsOn is [Release.Victims] for a node of the cluster. The victim of a group is the cluster's own, and
+// must not be modified.
+func (c *Cluster) victimsOn(s *nodeSlot) []*Victim {
+	victims := make([]*Victim, 0, len(s.pods))
+	slab := make(victimSlab, len(s.pods))
 	for _, p := range s.pods {
 		if u := c.unitOfPod(p); u == nil {
-			room.add(p, p.Priority, none)
-		} else if v := c.victimIn(u); !slices.Contains(room.units, v) {
-			room.units = append(room.units, v)
+			victims = append(victims, slab.podVictim(p, s.node))
+		} else if v := c.victimIn(u); !slices.Contains(victims, v) {
+			victims = append(victims, v)
 		}
 	}
-	return room.units
+	return victims
 }
 
-// victimsBelow is victimsIn for those below a priority, the most important first, as they
-// are compiled: no pod has to be read, which for most would take waiting for memory.
-func (c *Cluster) victimsBelow(priority int32, room *victimRoom, s *nodeSlot) []*Victim {
-	room.clear(s)
-	table := c.engine.table
-	for ref, priority := range table.Ranks(s.index, table.FirstBelow(s.index, priority)) {
-		if ref >= 0 {
-			room.add(c.pods.at(ref).pod, priority, ref)
-		} else {
-			room.units = append(room.units, c.victimIn(c.engine.units[^ref]))
+// victims returns residents of a node's row in the engine's table as victims.
+func (c *Cluster) victims(n *Node, refs []int32) []*Victim {
+	victims := make([]*Victim, len(refs))
+	slab := make(victimSlab, len(refs))
+	for i, ref := range refs {
+		victims[i] = c.resident(&slab, n, ref)
+	}
+	return victims
+}
+
+// resident returns one resident of a node's row as a victim. A negative ref stands for a group.
+func (c *Cluster) resident(slab *victimSlab, n *Node, ref int32) *Victim {
+	if ref < 0 {
+		return c.victimIn(c.engine.units[^ref])
+	}
+	return slab.podVictim(c.pods.at(ref).pod, n)
+}
+
+// membersOf makes the cluster a [groupIndex]. It does not answer for a view that embeds the cluster,
+// because that view may show other pods.
+func (c *Cluster) membersOf(view View, groups *Groups, atomic []groupKey) iter.Seq2[*Pod, *Node] {
+	if view != View(c) {
+		return nil
+	}
+	var ids []int32
+	for _, key := range atomic {
+		switch {
+		case key.kind == KindPodGroup:
+			ids = append(ids, c.inGroup[key.objectKey]...)
+		case groups == c.groups && c.units[key] != nil:
+			ids = append(ids, c.units[key].members...)
+		default:
+			return nil
 		}
 	}
-	return room.units
-}
-
-// clear makes room for the victims of a node.
-func (room *victimRoom) clear(s *nodeSlot) {
-	if n := len(s.pods); len(room.plain) < n || room.on == nil {
-		room.units, room.plain, room.pods, room.on = make([]*Victim, n), make([]Victim, n), make([]*Pod, n), make([]*Node, 1)
-		for i := range room.plain {
-			v := &room.plain[i]
-			v.Pods, v.Nodes = room.pods[i:i+1:i+1], room.on
+	return func(yield func(*Pod, *Node) bool) {
+		for _, id := range ids {
+			if !yield(c.pods.at(id).pod, c.slotOf(id).node) {
+				return
+			}
 		}
 	}
-	room.units, room.on[0] = room.units[:0], s.node
-}
-
-// add adds a pod that goes by itself, with its number if that is known.
-func (room *victimRoom) add(p *Pod, priority, id int32) {
-	i := len(room.units)
-	v := &room.plain[i]
-	room.pods[i], v.Priority, v.number = p, priority, id+1
-	room.units = append(room.units, v)
-}
-
-// keep returns the victims with single pods among them replaced by copies that outlive
-// the room, and updates of the cluster. Those in no room do already.
-func (room *victimRoom) keep(victims []*Victim) []*Victim {
-	if room == nil || len(victims) == 0 {
-		return victims
-	}
-	on, pods, plain := slices.Clone(room.on), make([]*Pod, len(victims)), make([]Victim, len(victims))
-	kept := slices.Clone(victims)
-	for i, v := range victims {
-		if v.Group == "" {
-			pods[i] = v.Pods[0]
-			plain[i] = Victim{Kind: v.Kind, Priority: v.Priority, Pods: pods[i : i+1 : i+1], Nodes: on}
-			kept[i] = &plain[i]
-		}
-	}
-	return kept
 }

@@ -158,33 +158,8 @@ func (f *fastSearch) winner(node int, found score.Score) *Candidate {
 
 // spares reports whether Eligible spares a victim of lower priority.
 func (f *fastSearch) spares(node int, ref int32) bool {
-	v := f.shown.victim(f.cluster, node, ref)
+	v := f.cluster.resident(&f.shown, f.cluster.nodes[node], ref)
 	return !v.affected(func(n *Node) bool { return f.Eligible(f.preemptor, v, n) })
-}
-
-// A victimSlab makes victims of single pods, many with one allocation. It never reuses one: a hook
-// may keep what it is shown.
-type victimSlab []slabVictim
-
-type slabVictim struct {
-	victim Victim
-	pod    [1]*Pod
-	on     [1]*Node
-}
-
-// victim returns a resident of a node as a victim.
-func (s *victimSlab) victim(c *Cluster, node int, ref int32) *Victim {
-	if ref < 0 {
-		return c.victimIn(c.engine.units[^ref])
-	}
-	if len(*s) == 0 {
-		*s = make(victimSlab, 32)
-	}
-	x, p := &(*s)[0], c.pods.at(ref).pod
-	*s = (*s)[1:]
-	x.pod[0], x.on[0] = p, c.nodes[node]
-	x.victim = Victim{Priority: p.Priority, Pods: x.pod[:], Nodes: x.on[:]}
-	return &x.victim
 }
 
 // A sortedFilters tells filters apart by what is known of them without asking:

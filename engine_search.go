@@ -441,31 +441,10 @@ func (f *fastSearch) statusAsIs(s *nodeSlot) (Status, error) {
 func (f *fastSearch) beginOn(s *nodeSlot) (DryRun, error) {
 	if f.prepared == nil {
 		f.prepared = f.active.complete(f.filters(), f.preemptor, f.cluster)
-		f.ranked = anyOrder(f.prepared)
 	}
 	run, err := f.prepared.Begin(s.node)
 	if err != nil {
 		return nil, &StepError{Step: "begin", Node: s.node.Name, Err: err}
 	}
 	return run, nil
-}
-
-// victims makes victims of residents of a node. Plain pods share three pieces of
-// memory, whose sizes are known, so that what points into them stays.
-func (c *Cluster) victims(n *Node, refs []int32) []*Victim {
-	victims := make([]*Victim, 0, len(refs))
-	plain := make([]Victim, 0, len(refs))
-	pods := make([]*Pod, 0, len(refs))
-	on := []*Node{n}
-	for _, ref := range refs {
-		if ref < 0 {
-			victims = append(victims, c.victimIn(c.engine.units[^ref]))
-			continue
-		}
-		p := c.pods.at(ref).pod
-		pods = append(pods, p)
-		plain = append(plain, Victim{Priority: p.Priority, Pods: pods[len(pods)-1 : len(pods) : len(pods)], Nodes: on})
-		victims = append(victims, &plain[len(plain)-1])
-	}
-	return victims
 }

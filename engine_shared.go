@@ -24,7 +24,6 @@ import (
 type lazyState struct {
 	refusals columnar.Refusals
 	searches sync.Pool // of *fastSearch
-	rooms    sync.Pool // of *victimRoom
 }
 
 // victimIn returns a unit as a victim, the same one until the unit changes.

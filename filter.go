@@ -1,20 +1,21 @@
 package preemption
 
 import (
+	"errors"
 	"fmt"
 )
 
-// A Filter decides whether a node takes a pod. It works in three beats, as
-// kube-scheduler's filter plugins do: Prepare once a decision, Begin once a
-// node, then Add, Remove and Fits on that node as often as it takes.
+// A Filter decides whether a pod fits on a node. It has the phases of kube-scheduler's filter plugins:
+// Prepare is called once for a decision, Begin once for a node, and then Add, Remove and Fits as often as
+// needed.
 //
 // The package preemptiontest checks a filter against the contracts of [Prepared] and [DryRun].
 type Filter interface {
 	// Name identifies the filter in statuses.
 	Name() string
-	// Prepare gets ready for one preemptor. It returns nil if the filter is not
-	// concerned with this pod, whatever the node. It must not keep the view
-	// beyond the decision.
+	// Prepare gets ready for one preemptor. It returns nil if the pod passes the filter on every
+	// node, so check for nil before you call Begin, or leave that to [Cluster.NodeCase]. It must
+	// not keep the view beyond the decision.
 	Prepare(preemptor *Pod, view View) (Prepared, error)
 }
 
@@ -26,8 +27,8 @@ type Prepared interface {
 	Begin(node *Node) (DryRun, error)
 }
 
-// DryRun is what a filter knows about one node while pods are taken away and put
-// back in thought. It is used by one goroutine.
+// A DryRun is what a filter knows about one node while pods are removed and restored in memory. It is
+// used by one goroutine. [NewDryRun] makes one of three functions.
 //
 // Add and Remove are exact inverses in whatever order they come. To remove a pod
 // that is not there, or no longer, may be an error; for resources, ports and a
@@ -43,6 +44,41 @@ type DryRun interface {
 	Add(p *Pod, on *Node) error
 	Remove(p *Pod, on *Node) error
 	Fits() (Status, error)
+}
+
+// NewDryRun makes a [DryRun] of three functions, for a scheduler that has its own nodes and filters. add and
+// remove change your copy of one node, and fits runs your filters on it.
+//
+// If you use atomic groups, add and remove are also called for a group's pods on other nodes. The argument
+// on tells these apart. If one of the functions is nil, calling it is an error that names it.
+func NewDryRun(add, remove func(p *Pod, on *Node) error, fits func() (Status, error)) DryRun {
+	return &dryRunFuncs{add, remove, fits}
+}
+
+type dryRunFuncs struct {
+	add, remove func(p *Pod, on *Node) error
+	fits        func() (Status, error)
+}
+
+func (d *dryRunFuncs) Add(p *Pod, on *Node) error {
+	if d.add == nil {
+		return errors.New("the function add is nil: pass one to NewDryRun")
+	}
+	return d.add(p, on)
+}
+
+func (d *dryRunFuncs) Remove(p *Pod, on *Node) error {
+	if d.remove == nil {
+		return errors.New("the function remove is nil: pass one to NewDryRun")
+	}
+	return d.remove(p, on)
+}
+
+func (d *dryRunFuncs) Fits() (Status, error) {
+	if d.fits == nil {
+		return Status{}, errors.New("the function fits is nil: pass one to NewDryRun")
+	}
+	return d.fits()
 }
 
 // A Shortfall says how much of a resource is missing.
@@ -75,7 +111,7 @@ func prepare(filters []Filter, preemptor *Pod, view View) (Prepared, error) {
 		return nil, fmt.Errorf("preemption: pod %s: prepare: %w", preemptor, err)
 	}
 	if p == nil {
-		return fitsEverywhere{}, nil
+		return preparedAll{}, nil
 	}
 	return p, nil
 }

@@ -187,6 +187,15 @@ type allRun struct {
 	steps   []namedRun
 	few     [2]namedRun // memory for as many as there mostly are
 	refused DryRun      // the member that refused last, nil if none did
+	tests   int         // how often it was asked whether the preemptor fits
+}
+
+// fitTests returns how often a dry run of [All] has been asked whether the preemptor fits.
+func fitTests(d DryRun) int {
+	if r, ok := d.(*allRun); ok {
+		return r.tests
+	}
+	return 0
 }
 
 func (r *allRun) Add(p *Pod, on *Node) error {
@@ -210,6 +219,7 @@ func (r *allRun) Remove(p *Pod, on *Node) error {
 }
 
 func (r *allRun) Fits() (status Status, err error) {
+	r.tests++
 	for i := range r.steps {
 		s := &r.steps[i]
 		if status, err = s.Fits(); err != nil {
@@ -228,6 +238,7 @@ func (r *allRun) Fits() (status Status, err error) {
 
 // takes is Fits without saying why not.
 func (r *allRun) takes() (bool, error) {
+	r.tests++
 	for i := range r.steps {
 		s := &r.steps[i]
 		if x, ok := s.DryRun.(*resourcesRun); ok {
@@ -276,18 +287,6 @@ func withoutQuirks(d DryRun) {
 	if r, ok := d.(interface{ withoutQuirks() }); ok {
 		r.withoutQuirks()
 	}
-}
-
-// anyOrder reports whether nobody can tell in which order pods come and go: all the
-// filters are this package's own.
-func anyOrder(p Prepared) bool {
-	switch p := p.(type) {
-	case preparedAll:
-		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !anyOrder(x.Prepared) })
-	case *preparedSpread, *preparedAffinity:
-		return true
-	}
-	return nodeLocal(p)
 }
 
 // nodeLocal reports whether all the filters are known to ignore the pods of other nodes.

@@ -2,6 +2,8 @@ package preemption
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -17,6 +19,16 @@ import (
 // The dry run is left as it was. The cost is at most two Fits calls. It
 // corresponds to RunFilterPluginsWithNominatedPods of kube-scheduler.
 func FitsWithNominated(preemptor *Pod, node *Node, run DryRun, nominated []*Pod) (Status, error) {
+	invalid := func(err error) (Status, error) { return Status{}, stepError("test fit", node, nil, err) }
+	if run == nil {
+		return invalid(errors.New("the dry run is nil: use Cluster.NodeCase, Prepared.Begin or NewDryRun"))
+	}
+	if i := slices.Index(nominated, nil); i >= 0 {
+		return invalid(fmt.Errorf("nominated[%d] is nil: leave it out", i))
+	}
+	if preemptor == nil && len(nominated) > 0 {
+		return invalid(errors.New("the preemptor is nil: pass the pending pod"))
+	}
 	test := fitTest{node: node, run: run, nominated: holding(nil, nominated, preemptor)}
 	return test.fits()
 }
@@ -159,7 +171,15 @@ func (t *fitTest) add(v *Victim) error {
 }
 
 func (t *fitTest) failed(step string, p *Pod, err error) error {
-	e := &StepError{Step: step, Node: t.node.Name, Err: err}
+	return stepError(step, t.node, p, err)
+}
+
+// stepError returns a [StepError]. The node and the pod may be nil.
+func stepError(step string, n *Node, p *Pod, err error) error {
+	e := &StepError{Step: step, Err: err}
+	if n != nil {
+		e.Node = n.Name
+	}
 	if p != nil {
 		e.Pod = p.String()
 	}
@@ -225,7 +245,10 @@ type StepError struct {
 }
 
 func (e *StepError) Error() string {
-	s := "preemption: node " + e.Node + ": " + e.Step
+	s := "preemption: " + e.Step
+	if e.Node != "" {
+		s = "preemption: node " + e.Node + ": " + e.Step
+	}
 	if e.Pod != "" {
 		s += " " + e.Pod
 	}
@@ -245,12 +268,13 @@ var (
 	// Decide again.
 	ErrStale = errors.New("the decision is out of date")
 
-	errNotOnNode = errors.New("the pod is not on the node")
-	errOverflow  = errors.New("the sum of requests exceeds what an int64 holds")
+	errNotOnNode = errors.New("the pod is not on the node: either the dry run was used before, so begin a new one, " +
+		"or the pod is a clone, so pass the pod that the view holds")
+	errOverflow = errors.New("the sum of requests exceeds what an int64 holds")
 )
 
-// A Status is a filter's answer about one node. The zero value means that the
-// preemptor fits.
+// A Status is a filter's answer about one node. The zero value means that the preemptor fits. Only Code
+// decides that, so a refusal has to set it: a Status with Reasons but no Code is a fit.
 type Status struct {
 	Code    Code
 	Filter  string   // the name of the filter that refused

@@ -202,7 +202,7 @@ func (s *gangSearch) goes(n *gangNode, x *columnar.Resident) bool {
 
 // victim returns a resident as a victim.
 func (s *gangSearch) victim(n *gangNode, x *columnar.Resident) *Victim {
-	return s.slab.victim(s.cluster, n.index, x.Ref)
+	return s.cluster.resident(&s.slab, s.cluster.nodes[n.index], x.Ref)
 }
 
 func (s *gangSearch) clashesWith(n *gangNode, x *columnar.Resident) bool {

@@ -181,7 +181,7 @@ func (q *gangQuery) tryPlaces(p *gangPlan, evict bool) (done bool, err error) {
 	case err != nil:
 		return false, err
 	case !status.Fits():
-		if status, err = beyondBudgets(runs, status, protected); err != nil {
+		if status, err = blameBudgets(runs, status, protected); err != nil {
 			return false, err
 		}
 		p.refused(member, "node "+p.nodes[member].Name+": "+status.Message(), status)

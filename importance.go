@@ -34,6 +34,9 @@ func CompareImportance(a, b *Victim) int {
 	if c := cmp.Compare(b.earliest(), a.earliest()); c != 0 {
 		return c
 	}
+	if len(a.Pods) == 0 {
+		return 0 // neither victim has a pod
+	}
 	return cmp.Compare(b.Pods[0].UID, a.Pods[0].UID)
 }
 

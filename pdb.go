@@ -39,140 +39,101 @@ type Violation struct {
 	Budgets []*PodDisruptionBudget
 }
 
-// FilterVictimsWithPDBViolation splits victims into those whose eviction would
-// violate a budget and the rest, by the rules of the newest release.
-// See [Release.FilterVictimsWithPDBViolation].
+// FilterVictimsWithPDBViolation splits victims into those whose eviction would violate a PDB and the
+// rest, by the rules of the newest release. See [Release.FilterVictimsWithPDBViolation].
 func FilterVictimsWithPDBViolation(victims []*Victim, budgets []*PodDisruptionBudget) (violating []Violation, rest []*Victim) {
 	return ReleaseNewest.FilterVictimsWithPDBViolation(victims, budgets)
 }
 
-// FilterVictimsWithPDBViolation splits victims into those whose eviction would
-// violate a budget and the rest. It walks the victims in the order given, and
-// both results keep that order; so victims come most important first, as
-// [SelectVictimsOnNode] passes them, if the least important ones are to be the
-// ones over budget.
+// FilterVictimsWithPDBViolation splits victims into those whose eviction would violate a PDB and the
+// rest. Suppose that a PDB covers three victims and allows one eviction. Then the first of them is
+// among the rest, and the other two are violating.
 //
-// Each pod uses up one disruption of a budget that covers it, unless the budget
-// lists it as disrupted already; a pod that takes a budget below zero violates.
-// A victim is atomic: one violating pod makes all of it violating. Since 1.37 a
-// pod stops at the first budget it overdraws, so that the order of budgets
-// matters; in 1.36 it is charged to all of them.
+// It goes through the victims as if all were evicted, and both results keep their order. Pass the
+// most important victim first, as [SelectVictimsOnNode] does. [MoreImportantVictim] sorts that way,
+// while slices.SortFunc with [CompareImportance] gives the reverse.
 //
-// A selector is validated once a budget. The cost is O(pods × budgets of their
-// namespace). It corresponds to the function of the same name in kube-scheduler
-// 1.37 and later and to filterPodsWithPDBViolation before.
+// Each pod is charged one eviction by the PDBs that cover it, unless they list it as disrupted. A pod
+// that takes a PDB below zero violates it, and one such pod makes its whole victim violating. Since
+// 1.37 a pod is charged only up to the first PDB that it violates, so the order of the PDBs matters.
+//
+// A PDB with an invalid selector covers nothing, as in kube-scheduler. [Selector.Validate] and
+// [Cluster.Warnings] find such PDBs.
+//
+// It costs one map lookup for each PDB, and one match for each pod and PDB of the same namespace. It
+// corresponds to the function of the same name in kube-scheduler 1.37 and later, and to
+// filterPodsWithPDBViolation before.
 func (r Release) FilterVictimsWithPDBViolation(victims []*Victim, budgets []*PodDisruptionBudget) (violating []Violation, rest []*Victim) {
-	if len(budgets) == 0 {
-		return nil, victims
-	}
-	return r.classify(victims, r.coverage(budgets))
+	return r.classify(victims, r.coverage(victims, budgets))
 }
 
-// coverage says which budgets bear on the eviction of a pod.
-type coverage struct {
-	budgets []*PodDisruptionBudget
-	// over returns those over a pod, as indices into budgets, in list order. The
-	// slice is good until the next call. A budget that lists the pod as disrupted
-	// may or may not be among them.
-	over func(*Pod) []int
-}
-
-// coverage finds the budgets over a pod by their selectors.
-func (r Release) coverage(budgets []*PodDisruptionBudget) coverage {
-	if len(budgets) == 0 {
-		return coverage{}
-	}
-	covers := r.coverers(budgets)
-	var scratch []int
-	return coverage{budgets, func(p *Pod) []int {
-		scratch = scratch[:0]
-		for _, i := range covers[p.Namespace] {
-			if r.selects(budgets[i].Selector, p.Labels) {
-				scratch = append(scratch, i)
-			}
-		}
-		return scratch
-	}}
-}
-
-// classify is FilterVictimsWithPDBViolation with the budgets over each pod known.
+// classify is FilterVictimsWithPDBViolation for a caller that knows which PDBs cover each pod.
 func (r Release) classify(victims []*Victim, cover coverage) (violating []Violation, rest []*Victim) {
-	if len(cover.budgets) == 0 {
+	if cover == nil {
 		return nil, victims
 	}
-	l := newLedger(cover.budgets)
+	charged := make(ledger)
 	for i, v := range victims {
-		if found := l.violation(v, cover, r.rules().chargesEveryBudget); found.Pods > 0 {
+		found := charged.charge(v, cover, r.rules().chargesEveryBudget)
+		if found.Pods > 0 {
 			violating = append(violating, found)
-			continue
+		} else {
+			rest = append(slices.Grow(rest, len(victims)-i), v)
 		}
-		if rest == nil {
-			rest = make([]*Victim, 0, len(victims)-i) // mostly all of them
-		}
-		rest = append(rest, v)
 	}
 	return violating, rest
 }
 
-// CountViolations counts the pods that violate a budget if exactly these victims
-// are evicted, by the rules of the newest release. See [Release.CountViolations].
+// CountViolations counts the pods that violate a PDB if exactly these victims are evicted, by the rules
+// of the newest release. See [Release.CountViolations].
 func CountViolations(victims []*Victim, budgets []*PodDisruptionBudget) int {
 	return ReleaseNewest.CountViolations(victims, budgets)
 }
 
-// CountViolations counts the pods that violate a budget if exactly these victims
-// are evicted, with their pods on other nodes. It walks the victims in the order
-// given, which should be most important first: where several budgets cover one
-// pod the count can depend on it.
+// CountViolations counts the pods that violate a PDB if exactly these victims are evicted, including
+// their pods on other nodes. [BudgetsExact] uses this count. Pass the most important victim first,
+// because the count can depend on the order if several PDBs cover one pod.
 //
-// Each pod is charged to every budget that covers it and does not list it as
-// disrupted, in all releases; one that takes at least one of them below zero
-// violates. A budget that is negative already is overdrawn by every pod.
+// In all releases, each pod is charged by every PDB that covers it and does not list it as disrupted.
+// It violates if it takes one of them below zero, or if one is negative already.
 //
-// It is what [BudgetsExact] counts. [Release.FilterVictimsWithPDBViolation]
-// charges pods that are put back later as well. The cost is O(pods × budgets of
-// their namespace).
+// It costs as much as [Release.FilterVictimsWithPDBViolation].
 func (r Release) CountViolations(victims []*Victim, budgets []*PodDisruptionBudget) int {
-	return countViolations(victims, r.coverage(budgets))
+	return countViolations(victims, r.coverage(victims, budgets))
 }
 
-func countViolations(victims []*Victim, cover coverage) int {
-	if len(cover.budgets) == 0 {
-		return 0
-	}
-	l := newLedger(cover.budgets)
-	n := 0
+func countViolations(victims []*Victim, cover coverage) (pods int) {
+	charged := make(ledger)
 	for _, v := range victims {
-		n += l.violation(v, cover, true).Pods
+		pods += charged.charge(v, cover, true).Pods
 	}
-	return n
+	return pods
 }
 
-// protect parts victims, most important first, into those that may go without
-// violating a budget and those that budgets protect. It walks them least
-// important first: a victim whose pods all their budgets can bear uses them up,
-// another one stays and uses up nothing. Both results keep the order given.
-func protect(victims []*Victim, cover coverage) (free []*Victim, protected []Violation) {
-	if len(cover.budgets) == 0 {
+// protect splits victims into those that their PDBs allow to be evicted together, and those that their
+// PDBs protect. The least important victims get the allowed evictions first. The input and both results
+// have the most important victim first.
+func protect(victims []*Victim, cover coverage) (allowed []*Victim, protected []Violation) {
+	if len(cover) == 0 {
 		return victims, nil
 	}
-	l := newLedger(cover.budgets)
-	for i := len(victims) - 1; i >= 0; i-- {
-		v := victims[i]
-		if found := l.violation(v, cover, true); found.Pods > 0 {
-			l.giveBack(v, cover)
+	charged := make(ledger)
+	for _, v := range slices.Backward(victims) {
+		found := charged.charge(v, cover, true)
+		if found.Pods > 0 {
+			charged.refund(v, cover)
 			protected = append(protected, found)
 		} else {
-			free = append(free, v)
+			allowed = append(allowed, v)
 		}
 	}
-	slices.Reverse(free)
+	slices.Reverse(allowed)
 	slices.Reverse(protected)
-	return free, protected
+	return allowed, protected
 }
 
-// protectedStatus names the budgets, each once, in the order in which they come
-// up. Evictions may help once a budget allows them.
+// protectedStatus names each of the protecting PDBs once. Its code is Unschedulable, because evictions
+// may help once a PDB allows more.
 func protectedStatus(protected []Violation) Status {
 	s := Status{Code: Unschedulable}
 	seen := make(map[*PodDisruptionBudget]bool)
@@ -187,80 +148,91 @@ func protectedStatus(protected []Violation) Status {
 	return s
 }
 
-// A ledger is what is left of each budget during one walk over victims.
-type ledger struct {
-	budgets []*PodDisruptionBudget
-	left    []int64 // int64: an allowance of MinInt32 can still be charged
-}
+// A ledger counts the evictions that each PDB has been charged.
+type ledger map[*PodDisruptionBudget]int64
 
-func newLedger(budgets []*PodDisruptionBudget) ledger {
-	l := ledger{budgets, make([]int64, len(budgets))}
-	for i, b := range budgets {
-		l.left[i] = int64(b.Allowed)
-	}
-	return l
-}
-
-// violation charges a victim and says what that overdraws; Pods is zero if
-// nothing. A pod is charged to every budget over it, or else only up to the
-// first that it overdraws.
-func (l ledger) violation(v *Victim, cover coverage, all bool) Violation {
+// charge charges the eviction of a victim, and returns what that violates. With everyBudget false, a pod
+// is charged only up to the first PDB that it violates.
+func (l ledger) charge(v *Victim, cover coverage, everyBudget bool) Violation {
 	found := Violation{Victim: v}
 	for _, p := range v.Pods {
-		overdrawn := false
-		for _, i := range cover.over(p) {
-			if l.charge(i, p) {
+		violates := false
+		for _, b := range cover[p] {
+			l[b]++
+			if l[b] <= int64(b.Allowed) {
 				continue
 			}
-			overdrawn = true
-			if !slices.Contains(found.Budgets, l.budgets[i]) {
-				found.Budgets = append(found.Budgets, l.budgets[i])
+			violates = true
+			if !slices.Contains(found.Budgets, b) {
+				found.Budgets = append(found.Budgets, b)
 			}
-			if !all {
+			if !everyBudget {
 				break
 			}
 		}
-		if overdrawn {
+		if violates {
 			found.Pods++
 		}
 	}
 	return found
 }
 
-// giveBack undoes the charges for a victim that was charged to all its budgets.
-func (l ledger) giveBack(v *Victim, cover coverage) {
+// refund undoes a charge to every PDB.
+func (l ledger) refund(v *Victim, cover coverage) {
 	for _, p := range v.Pods {
-		for _, i := range cover.over(p) {
-			if !slices.Contains(l.budgets[i].Disrupted, p.Name) {
-				l.left[i]++
+		for _, b := range cover[p] {
+			l[b]--
+		}
+	}
+}
+
+// A coverage lists for each pod the PDBs that its eviction is charged to, in the order of charging. Pods
+// without such a PDB are absent.
+type coverage map[*Pod][]*PodDisruptionBudget
+
+// coverage matches the victims' pods against the PDBs of their namespaces.
+func (r Release) coverage(victims []*Victim, budgets []*PodDisruptionBudget) coverage {
+	if len(budgets) == 0 {
+		return nil
+	}
+	inNamespace := byNamespaceOf(victims, budgets)
+	cover := make(coverage)
+	for _, v := range victims {
+		for _, p := range v.Pods {
+			for _, b := range inNamespace[p.Namespace] {
+				if r.charges(b, p) && !slices.Contains(cover[p], b) {
+					cover[p] = append(cover[p], b)
+				}
 			}
 		}
 	}
+	return cover
 }
 
-// charge takes one disruption from budget i for the pod and reports whether the
-// budget could bear it.
-func (l ledger) charge(i int, p *Pod) bool {
-	if slices.Contains(l.budgets[i].Disrupted, p.Name) {
-		return true
-	}
-	l.left[i]--
-	return l.left[i] >= 0
-}
-
-// coverers lists by namespace, in list order, the budgets that can cover a pod.
-func (r Release) coverers(budgets []*PodDisruptionBudget) map[string][]int {
-	m := make(map[string][]int)
-	for i, b := range budgets {
-		if b.Selector != nil && b.Selector.Validate() == nil {
-			m[b.Namespace] = append(m[b.Namespace], i)
+// byNamespaceOf lists the PDBs of each namespace that has a victim. A cluster may have hundreds of others.
+func byNamespaceOf(victims []*Victim, budgets []*PodDisruptionBudget) map[string][]*PodDisruptionBudget {
+	lists := make(map[string][]*PodDisruptionBudget, len(victims))
+	for _, v := range victims {
+		for _, p := range v.Pods {
+			lists[p.Namespace] = nil
 		}
 	}
-	return m
+	for _, b := range budgets {
+		if list, wanted := lists[b.Namespace]; wanted {
+			lists[b.Namespace] = append(list, b)
+		}
+	}
+	return lists
 }
 
-// selects reports whether a budget with this valid selector covers a pod with
-// these labels.
+// charges reports whether the eviction of a pod is charged to a PDB of its namespace. The selector is
+// validated last, because that costs the most.
+func (r Release) charges(b *PodDisruptionBudget, p *Pod) bool {
+	return b.Selector != nil && r.selects(b.Selector, p.Labels) &&
+		!slices.Contains(b.Disrupted, p.Name) && b.Selector.Validate() == nil
+}
+
+// selects reports whether a PDB's selector matches a pod's labels, provided that the selector is valid.
 func (r Release) selects(s *Selector, labels map[string]string) bool {
 	if !r.rules().emptySelectorMatches && (s.empty() || len(labels) == 0) {
 		return false

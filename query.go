@@ -21,7 +21,6 @@ type query struct {
 	tenants     arbiter  // nil: the cluster has none
 	detailed    bool     // keep the steps of each dry run
 	placeholder bool     // candidates without victims are for an extender to fill
-	ranked      bool     // nobody can tell in which order pods are taken from a node
 	runs        []DryRun // by node, begun when first needed
 	potential   []int    // nodes that evictions may help
 	examination Examination
@@ -61,7 +60,7 @@ func (e *Evaluator) newQuery(c *Cluster, preemptor *Pod, detailed bool) (*query,
 		return nil, err
 	}
 	q := &query{Evaluator: e, cluster: c, preemptor: preemptor, prepared: prepared, detailed: detailed}
-	q.placeholder, q.ranked = e.extended(preemptor), anyOrder(prepared)
+	q.placeholder = e.extended(preemptor)
 	q.runs = make([]DryRun, len(c.nodes))
 	q.examination = Examination{Release: c.release, Nodes: make([]NodeReport, len(c.nodes))}
 	return q, nil
@@ -471,8 +470,7 @@ func (q *query) dryRun(i int) {
 	}
 }
 
-// selectOn selects the victims on a node, from a fresh dry run of it. Those that
-// budgets protect are told to the trace alone.
+// selectOn selects the victims on a node, from a fresh dry run of it. It adds its fit tests to runs.
 func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Selection, error) {
 	if q.tenants != nil {
 		test := q.testOn(s.node, run, runs)
@@ -482,47 +480,17 @@ func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Sele
 		}
 		return selection, err
 	}
-	c := NodeCase{
-		Preemptor:    q.preemptor,
-		Node:         s.node,
-		DryRun:       run,
-		held:         q.holding(s.node),
-		BudgetPolicy: q.Budgets,
-		Release:      q.cluster.release,
-		Eligible:     q.Eligible,
-		AnyPriority:  q.AnyPriority,
-		Compare:      q.Compare,
-		Monotone:     monotone(q.prepared),
-		Trace:        trace,
-		coverage:     q.cluster.coverage,
-		runs:         runs,
+	// A group that its priority protects may span every node, so it is not even listed.
+	tooHigh := func(v *Victim) bool { return v.Priority >= ceiling(q.preemptor.Priority, q.AnyPriority) }
+	c := q.cluster.nodeCase(q.preemptor, s, q.prepared, run, slices.DeleteFunc(q.cluster.victimsOn(s), tooHigh))
+	c.BudgetPolicy, c.Eligible, c.AnyPriority, c.Compare, c.Trace = q.Budgets, q.Eligible, q.AnyPriority, q.Compare, trace
+
+	before := fitTests(run)
+	defer func() { *runs += fitTests(run) - before }()
+	if q.Victims == VictimsBest {
+		return SelectBestVictimsOnNode(c, q.Orders...)
 	}
-	choose := func() (Selection, error) {
-		if q.Victims == VictimsBest {
-			return SelectBestVictimsOnNode(c, q.Orders...)
-		}
-		return SelectVictimsOnNode(c)
-	}
-	var room *victimRoom
-	if trace != nil || q.Eligible != nil || q.Compare != nil {
-		c.Victims = q.cluster.victimsOn(s) // who is shown victims may keep them
-	} else {
-		// Otherwise victims are put together in memory that the next node overwrites, and
-		// those selected alone are copied.
-		room = q.cluster.borrowRoom()
-		defer q.cluster.returnRoom(room)
-		if c.ranked = q.ranked; c.ranked {
-			c.Victims = q.cluster.victimsBelow(q.preemptor.Priority, room, s)
-		} else {
-			c.Victims = q.cluster.victimsIn(room, s)
-		}
-	}
-	selection, err := choose()
-	selection.Victims = room.keep(selection.Victims)
-	if room != nil {
-		selection.Protected = nil // memory of the room, which the next node overwrites
-	}
-	return selection, err
+	return SelectVictimsOnNode(c)
 }
 
 // exact reports whether the search for the best victims left no node without an

@@ -1,66 +1,53 @@
 package preemption
 
-import (
-	"errors"
-	"fmt"
-)
+import "slices"
 
-// A NodeCase is what [SelectVictimsOnNode] needs to know about one node.
+// A NodeCase is what [SelectVictimsOnNode] needs to know about one node. [Cluster.NodeCase] fills one in.
+// A scheduler with its own types can fill it in by hand; the example of [NewDryRun] shows how.
 type NodeCase struct {
 	Preemptor *Pod
 	Node      *Node
-	// DryRun is a fresh dry run of the node, with every pod bound to it in place.
+	// DryRun is a fresh dry run of the node, with every pod bound to it in place. A selection leaves
+	// its victims removed, so each selection needs a dry run of its own.
 	DryRun DryRun
-	// Nominated are the pods nominated to the node. Those that hold their place
-	// against the preemptor take part in the fit test; see [FitsWithNominated].
+	// Nominated are the pods that are nominated to the node. Without them the preemptor could take
+	// the room that was cleared for another pod. See [FitsWithNominated].
 	Nominated []*Pod
-	// Victims are the units with a pod on the node; see [Release.Victims]. Those of
-	// a priority not strictly lower than the preemptor's are passed over.
+	// Victims are the node's pods as [Release.Victims] groups them. Only those with a lower priority
+	// than the preemptor's can be selected. They hold the pods that the dry run knows, not clones.
 	Victims []*Victim
-	// Budgets are the disruption budgets, in the order in which they are charged,
-	// and BudgetPolicy says what they mean.
+	// Budgets are the PDBs, in the order in which they are charged. Those that cover no victim may
+	// be left out. BudgetPolicy says whether they may be violated.
 	Budgets      []*PodDisruptionBudget
 	BudgetPolicy BudgetPolicy
 
+	// Release selects the Kubernetes minor whose rules for PDBs apply.
 	Release Release
-	// Eligible may spare victims that priority would give up. It is asked once for
-	// each node that the victim has a pod on; one refusal spares all of it. Nil
-	// spares none.
+	// Eligible may spare victims that their priority does not protect. It is asked once for each node
+	// on which the victim has a pod, and one refusal spares the whole victim. Nil spares none.
 	Eligible func(preemptor *Pod, v *Victim, n *Node) bool
 	// AnyPriority lets Eligible alone say who may be evicted; see [Evaluator.AnyPriority].
 	AnyPriority bool
-	// Compare replaces [CompareImportance] and owes the same law: a strict weak
-	// order, positive if a is the more important.
+	// Compare replaces [CompareImportance]. It must be a strict weak order that is positive if a is the
+	// more important victim. If it does not compare priorities first, see [LowestHighestPriority].
 	Compare func(a, b *Victim) int
-	// Monotone says that adding pods to the dry run never turns a refusal into a fit;
-	// see [Prepared]. [SelectBestVictimsOnNode] goes by it.
+	// Monotone promises that adding pods to the dry run never turns a refusal into a fit. Only
+	// [SelectBestVictimsOnNode] reads it; see [MonotoneFilter].
 	Monotone bool
-	// Trace, if not nil, is told what happens.
+	// Trace, if not nil, is told each step of the selection.
 	Trace *Trace
-
-	// coverage stands in for the selectors of Budgets where it is known what they
-	// cover.
-	coverage func([]*Victim) coverage
-	// held stands in for Nominated where it is known which hold their place.
-	held []*Pod
-	// runs counts the calls of Fits, unless nil.
-	runs *int
-	// ranked says that Victims are those that the preemptor may evict, the most important
-	// first, in memory that may be written over.
-	ranked bool
 }
 
-// A Selection says what it takes for the preemptor to fit on a node.
+// A Selection says which victims have to be evicted for the preemptor to fit on a node.
 type Selection struct {
-	// Status is why the node is out of the question. If it fits, Victims says what
-	// has to go; no victims then means that nothing had to.
+	// Status fits if evicting Victims makes room. Otherwise it says why the node is infeasible.
 	Status Status
-	// Victims have to go, most important first.
+	// Victims have to be evicted, the most important first. If the status fits and there are none,
+	// the preemptor fits on the node as it is.
 	Victims []*Victim
-	// Violations counts the pods among them whose eviction violates a budget.
+	// Violations counts the victims' pods whose eviction violates a PDB.
 	Violations int
-	// Protected are the victims that stay, whatever that means for the preemptor,
-	// since their eviction would violate a budget ([BudgetsRespected]).
+	// Protected are the victims that stay because of their PDBs, under [BudgetsRespected].
 	Protected []Violation
 	// Exact says, of [SelectBestVictimsOnNode], that no better set of victims exists.
 	Exact bool
@@ -72,177 +59,127 @@ const ReasonNoVictims = "No preemption victims found for incoming pod"
 
 func noVictims() Status { return Status{Code: Unresolvable, Reasons: []string{ReasonNoVictims}} }
 
-// SelectVictimsOnNode decides which victims have to leave the node for the
-// preemptor to fit there:
+// SelectVictimsOnNode decides which victims have to be evicted for the preemptor to fit on a node:
 //
-//  1. Victims of strictly lower priority that Eligible accepts are collected.
-//  2. All of them are removed.
-//  3. If the preemptor still does not fit, the node is out, for that reason.
-//  4. They are ordered by importance; equals keep the order given.
-//  5. Those whose eviction violates a budget are told from the rest, charging
-//     the budgets in that order.
-//  6. One by one, the violating ones first, each most important first, they are
-//     put back; one with which the preemptor does not fit is removed again.
-//  7. What could not go back is the selection, most important first.
+//  1. It collects the victims that have a lower priority and that Eligible accepts.
+//  2. It removes them all from the dry run. If the preemptor still does not fit, the node is infeasible.
+//  3. It sorts them by importance, and splits them by [FilterVictimsWithPDBViolation].
+//  4. It puts them back one by one, and lets each stay if the preemptor still fits. This is the
+//     reprieve. The violating victims get the first turns, and within each part the most important.
+//  5. The victims that could not stay are the selection.
 //
-// The result is greedy and, for monotone filters, locally minimal: no single
-// victim could be spared. It is not always the smallest set. Budgets are charged
-// for pods that are put back later too, as upstream does, so the count of
-// violations can be higher than what really happens. With [BudgetsExact] it is
-// counted over the selection instead.
+// With monotone filters no single selected victim could be spared, but another set may be smaller; see
+// [SelectBestVictimsOnNode]. Step 3 also charges the PDBs for victims that stay in the end, as
+// kube-scheduler does, so Violations can be too high. [BudgetsExact] counts only the selection.
 //
-// With [BudgetsRespected] the victims of step 1 are walked by importance, the least
-// important first. One whose pods all their budgets can bear uses these up and is
-// removed in step 2; another one is protected, stays, and uses up nothing. Those
-// removed are put back most important first, whatever their budgets. If removing
-// all victims would have made room but removing these does not, the status says
-// which budgets protect them; see [ReasonProtectedBy].
+// With [BudgetsRespected], step 2 removes only the victims that their PDBs allow, and the least
+// important victims get the allowed evictions. If the preemptor would fit without the others too, the
+// status names their PDBs; see [ReasonProtectedBy].
 //
-// Victims that name a pod twice, or a node where it is not, are an error.
+// Call it only for a pod that fits on no node, may preempt, and is not waiting for earlier victims. The
+// example "Steps" makes these checks. It knows neither queues nor elastic groups: it would evict a pod
+// within its team's guarantee, and end an elastic group whole. Use [Evaluator.Preempt] for those.
 //
-// The dry run is left with the selection removed. The cost is O(v log v) for
-// sorting and at most 1+v fit tests for v victims. A refusal is a Status; an
-// error is a [StepError], and the dry run is then of no further use.
+// An infeasible node is a Status, not an error. An error is a [StepError] that names the missing field,
+// the bad victim or the failed step; the dry run is then of no further use. Otherwise the dry run is left
+// with the selection removed. For v victims it costs a sort and about v+1 fit tests.
 //
-// It corresponds to the method of the same name of kube-scheduler's
-// DefaultPreemption. Where that one sorts with an unstable sort, this one is
-// stable.
+// It corresponds to the method of the same name in kube-scheduler's DefaultPreemption. Unlike that
+// method, it keeps the given order of equally important victims.
 func SelectVictimsOnNode(c NodeCase) (Selection, error) {
 	if err := c.validate(); err != nil {
 		return Selection{}, err
 	}
-	return c.selectFrom(c.fitTest(), c.potentialVictims())
-}
-
-// validate refuses victims whose room would be freed twice, or where it is not.
-// Those that a cluster lists need no check.
-func (c *NodeCase) validate() error {
-	if c.coverage != nil {
-		return nil
-	}
-	if err := c.BudgetPolicy.validate(); err != nil {
-		return c.badVictim(nil, err)
-	}
-	if c.AnyPriority && c.Eligible == nil {
-		return c.badVictim(nil, errNoEligible)
-	}
-	for i, v := range c.Victims {
-		if len(v.Pods) == 0 || len(v.Pods) != len(v.Nodes) {
-			return c.badVictim(nil, fmt.Errorf("victim %d has %d pods on %d nodes", i, len(v.Pods), len(v.Nodes)))
-		}
-	}
-	seen := make(map[*Pod]bool, len(c.Victims))
-	for _, v := range c.Victims {
-		for j, p := range v.Pods {
-			if p.NodeName != "" && p.NodeName != v.Nodes[j].Name {
-				return c.badVictim(p, fmt.Errorf("%w %s that its victim names", errNotOnNode, v.Nodes[j].Name))
-			}
-			if seen[p] {
-				return c.badVictim(p, errors.New("the pod is among the victims twice"))
-			}
-			seen[p] = true
-		}
-	}
-	return nil
-}
-
-func (c *NodeCase) badVictim(p *Pod, err error) error {
-	e := &StepError{Step: "select victims", Node: c.Node.Name, Err: err}
-	if p != nil {
-		e.Pod = p.String()
-	}
-	return e
-}
-
-func (c *NodeCase) fitTest() *fitTest {
-	held := append(holding(nil, c.Nominated, c.Preemptor), c.held...)
-	return &fitTest{node: c.Node, run: c.DryRun, nominated: held, runs: c.runs}
-}
-
-// selectFrom is SelectVictimsOnNode from its second step on, given the victims
-// that may be evicted.
-func (c *NodeCase) selectFrom(test *fitTest, victims []*Victim) (Selection, error) {
+	victims := c.potentialVictims()
 	if len(victims) == 0 {
 		return Selection{Status: noVictims()}, nil
 	}
-	var s Selection
+	test, err := c.fitTest()
+	if err != nil {
+		return Selection{}, err
+	}
+
+	var protected []Violation
 	if c.BudgetPolicy == BudgetsRespected {
 		sortByImportance(victims, c.Compare)
-		victims, s.Protected = protect(victims, c.cover(victims))
-		c.Trace.protected(c.Node, s.Protected)
+		victims, protected = protect(victims, c.Release.coverage(victims, c.Budgets))
+		c.Trace.protected(c.Node, protected)
 	}
-	for _, v := range victims {
-		if err := test.remove(v); err != nil {
-			return Selection{}, err
-		}
-	}
-	status, err := test.fits()
+
+	status, err := fitsWithout(test, victims)
 	if err != nil {
 		return Selection{}, err
 	}
 	c.Trace.removed(c.Node, victims, status, c.DryRun)
 	if !status.Fits() {
-		s.Status, err = beyondBudgets(test, status, s.Protected)
-		return s, err
+		status, err = blameBudgets(test, status, protected)
+		return Selection{Status: status, Protected: protected}, err
 	}
-	if !c.ranked {
-		sortByImportance(victims, c.Compare)
-	}
+
+	sortByImportance(victims, c.Compare)
 	violating, rest := []Violation(nil), victims
 	if c.BudgetPolicy != BudgetsRespected {
-		violating, rest = c.Release.classify(victims, c.cover(victims))
+		violating, rest = c.Release.FilterVictimsWithPDBViolation(victims, c.Budgets)
 		c.Trace.classified(c.Node, violating)
 	}
 
-	var tell func(Violation, Status)
-	if c.Trace != nil {
-		tell = func(v Violation, status Status) { c.Trace.reprieved(c.Node, v, status, c.DryRun) }
-	}
-	evicted, err := reprieve(test, violating, rest, tell)
+	evicted, err := reprieve(test, violating, rest, c.Trace.onAttempt(c.Node, c.DryRun))
 	if err != nil {
 		return Selection{}, err
 	}
-	s.Victims, s.Violations = evicted.inOrderOf(victims), evicted.violations
+	s := Selection{Victims: evicted.inOrderOf(victims), Violations: evicted.violations, Protected: protected}
 	if c.BudgetPolicy == BudgetsExact {
-		s.Violations = countViolations(s.Victims, c.cover(s.Victims))
+		s.Violations = c.Release.CountViolations(s.Victims, c.Budgets)
 	}
 	return s, nil
 }
 
-// beyondBudgets returns why a preemptor is out that is refused with this status,
-// although all victims are removed but those that budgets protect: if removing
-// these too makes room, because of the budgets.
-func beyondBudgets(t trial, status Status, protected []Violation) (Status, error) {
-	if len(protected) == 0 {
-		return status, nil
+// potentialVictims returns the victims that the preemptor may evict, in a new slice.
+func (c *NodeCase) potentialVictims() []*Victim {
+	return slices.DeleteFunc(slices.Clone(c.Victims), func(v *Victim) bool { return !c.mayEvict(v) })
+}
+
+func (c *NodeCase) mayEvict(v *Victim) bool {
+	if v.Priority >= ceiling(c.Preemptor.Priority, c.AnyPriority) {
+		return false
 	}
-	for _, v := range protected {
-		if err := t.remove(v.Victim); err != nil {
+	return c.Eligible == nil || v.affected(func(n *Node) bool { return c.Eligible(c.Preemptor, v, n) })
+}
+
+// fitsWithout removes victims and tests whether the preemptor fits then.
+func fitsWithout(t trial, victims []*Victim) (Status, error) {
+	for _, v := range victims {
+		if err := t.remove(v); err != nil {
 			return Status{}, err
 		}
 	}
-	without, err := t.fits()
-	if err != nil || !without.Fits() {
-		return without, err
+	return t.fits()
+}
+
+// blameBudgets explains a refusal that came while the protected victims stayed. If the preemptor fits
+// once these are removed too, their PDBs are the reason.
+func blameBudgets(t trial, refusal Status, protected []Violation) (Status, error) {
+	if len(protected) == 0 {
+		return refusal, nil
+	}
+	var victims []*Victim
+	for _, v := range protected {
+		victims = append(victims, v.Victim)
+	}
+	status, err := fitsWithout(t, victims)
+	if err != nil || !status.Fits() {
+		return status, err
 	}
 	return protectedStatus(protected), nil
 }
 
-// evicted are the victims that could not be put back, in the order in which that
-// was tried: the violating ones and the others.
-type evicted struct {
-	violating, others []*Victim
-	violations        int // pods that violate a budget
-}
-
-// reprieve puts back as many victims as possible, the violating ones first. All
-// of them are removed, and the preemptor fits. Tell, if not nil, is told of each.
-// Those of the rest that have to go are listed in its place.
-func reprieve(t trial, violating []Violation, rest []*Victim, tell func(Violation, Status)) (evicted, error) {
+// reprieve puts back as many victims as possible, the violating ones first. It begins with all of them
+// removed. onAttempt, if not nil, is called after each attempt.
+func reprieve(t trial, violating []Violation, rest []*Victim, onAttempt func(Violation, Status)) (evicted, error) {
 	// Invariant: every victim not yet tried is removed, so the preemptor fits.
 	var gone evicted
 	for _, v := range violating {
-		spared, err := attempt(t, v, tell)
+		spared, err := attempt(t, v, onAttempt)
 		if err != nil {
 			return evicted{}, err
 		}
@@ -252,19 +189,24 @@ func reprieve(t trial, violating []Violation, rest []*Victim, tell func(Violatio
 		}
 	}
 	for _, v := range rest {
-		spared, err := attempt(t, Violation{Victim: v}, tell)
+		spared, err := attempt(t, Violation{Victim: v}, onAttempt)
 		if err != nil {
 			return evicted{}, err
 		}
 		if !spared {
-			gone.others = append(rest[:len(gone.others)], v)
+			gone.others = append(gone.others, v)
 		}
 	}
 	return gone, nil
 }
 
-// inOrderOf returns the evicted in the order of all victims, which both lists
-// follow.
+// evicted lists the victims that could not be put back, in the order of their turns.
+type evicted struct {
+	violating, others []*Victim
+	violations        int // the number of pods that violate a PDB
+}
+
+// inOrderOf merges the two lists into the order of all victims, which each of them has already.
 func (e evicted) inOrderOf(all []*Victim) []*Victim {
 	a, b := e.violating, e.others
 	if len(a) == 0 {
@@ -280,34 +222,4 @@ func (e evicted) inOrderOf(all []*Victim) []*Victim {
 		}
 	}
 	return merged
-}
-
-// potentialVictims returns those that the preemptor may evict, in a slice that may be
-// written over.
-func (c *NodeCase) potentialVictims() []*Victim {
-	if c.ranked {
-		return c.Victims
-	}
-	victims := make([]*Victim, 0, len(c.Victims))
-	for _, v := range c.Victims {
-		if c.mayEvict(v) {
-			victims = append(victims, v)
-		}
-	}
-	return victims
-}
-
-func (c *NodeCase) mayEvict(v *Victim) bool {
-	if v.Priority >= ceiling(c.Preemptor.Priority, c.AnyPriority) {
-		return false
-	}
-	return c.Eligible == nil || v.affected(func(n *Node) bool { return c.Eligible(c.Preemptor, v, n) })
-}
-
-// cover says which budgets are over the pods of these victims.
-func (c *NodeCase) cover(victims []*Victim) coverage {
-	if c.coverage != nil {
-		return c.coverage(victims)
-	}
-	return c.Release.coverage(c.Budgets)
 }

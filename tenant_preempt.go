@@ -186,12 +186,7 @@ func (a *podArbiter) legal(victims []*Victim) bool { return a.fixed.permitted(vi
 func (a *podArbiter) passes(k *Candidate, test *fitTest) (bool, error) {
 	t := a.fixed
 	return t.check("the search on a node", []*Pod{t.preemptor}, []*Node{k.Node}, k.Victims, func() (Status, error) {
-		for _, v := range k.Victims {
-			if err := test.remove(v); err != nil {
-				return Status{}, err
-			}
-		}
-		return test.fits()
+		return fitsWithout(test, k.Victims)
 	})
 }
 

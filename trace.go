@@ -55,8 +55,12 @@ func (t *Trace) protected(node *Node, protected []Violation) {
 	}
 }
 
-func (t *Trace) reprieved(node *Node, v Violation, status Status, run DryRun) {
-	if t != nil && t.Reprieved != nil {
+// onAttempt returns what the reprieve calls after each attempt, or nil if nobody listens.
+func (t *Trace) onAttempt(node *Node, run DryRun) func(Violation, Status) {
+	if t == nil || t.Reprieved == nil {
+		return nil
+	}
+	return func(v Violation, status Status) {
 		t.Reprieved(node, Step{v, status, refusalDetails(status, run), causeOf(status, run)})
 	}
 }

@@ -3,26 +3,26 @@ package preemption
 import (
 	"cmp"
 	"fmt"
+	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
 )
 
-// A Victim is a unit of eviction: one pod, or all pods of an atomic group,
-// wherever they run. It goes whole or not at all.
+// A Victim is what is evicted as one: a single pod, or all pods of an atomic group, wherever they run.
+// [Release.Victims] and [NewPodVictim] make victims.
 type Victim struct {
 	Kind VictimKind
-	// Group names the atomic group, "" where the victim is a single pod.
+	// Group names the atomic group. It is empty if the victim is a single pod.
 	Group string
-	// Priority is the effective one: whether the victim may be evicted, and how
-	// important it is, goes by it. See [Release].
+	// Priority decides whether the victim may be evicted, and how important it is. It is the pod's
+	// priority, or the group's; see [Release]. If you write a Victim literal, set it: the pods'
+	// priorities are not read in its place, so a critical pod would be evicted as one of priority 0.
 	Priority int32
-	// number is one more than that of the pod in the cluster, for as long as the cluster
-	// lends the victim out; zero: it is not known.
-	number int32
-	// Pods are the pods that go together, by UID. There is at least one.
+	// Pods are evicted together, and are sorted by UID. There is at least one.
 	Pods []*Pod
-	// Nodes tells where they run: Pods[i] on Nodes[i].
+	// Nodes says where they run: Pods[i] runs on Nodes[i].
 	Nodes []*Node
 	// GroupStart is zero, except when Eligible has spared a pod of an elastic group and is asked once
 	// more whether that pod may go with the whole group. It is then the time since which
@@ -92,6 +92,9 @@ func (v *Victim) earliest() int64 {
 
 // String returns the pod's namespace and name, or the group's with its kind.
 func (v *Victim) String() string {
+	if len(v.Pods) == 0 {
+		return "a victim without pods"
+	}
 	if v.Group == "" {
 		return v.Pods[0].String()
 	}
@@ -129,63 +132,99 @@ type View interface {
 	NominatedTo(node string) []*Pod
 }
 
-// Victims groups the pods on a node into units of eviction by the rules of the
-// newest release. See [Release.Victims].
+// Victims returns the victims on a node by the rules of the newest release. See [Release.Victims].
 func Victims(node *Node, view View, groups *Groups) []*Victim {
 	return ReleaseNewest.Victims(node, view, groups)
 }
 
-// Victims groups the pods on a node into units of eviction: a pod by itself, or,
-// where the highest ancestor with mode all makes it part of an atomic group, the
-// whole group with its members on other nodes. The units come in the order of
-// their first pod on the node, whatever their priority. A unit whose pods differ
-// in effective priority has the highest.
+// Victims returns the pods on a node as victims, whatever their priority. Most pods are a victim by
+// themselves. A pod below a group with [DisruptAll] is one victim with all pods of the highest such group,
+// also those on other nodes, and that victim has the highest of their priorities. The victims come in the
+// order of their first pod on the node.
 //
-// The cost is O(pods on the node), and O(pods of the cluster) if one of them is
-// in an atomic group. It corresponds to GetVictimsOnNode of kube-scheduler.
+// Pass the view's groups, such as [Cluster.Groups]. With nil every pod is a victim by itself, so an
+// eviction could split an atomic group.
+//
+// With a [Cluster] and its groups, the cost grows only with the pods of the result. Another view is read
+// whole if the node has a pod of an atomic group, and so is a Cluster of a release before 1.37 for a
+// composite group. It corresponds to GetVictimsOnNode of kube-scheduler.
 func (r Release) Victims(node *Node, view View, groups *Groups) []*Victim {
 	pods := view.PodsOn(node)
-	units := make([]*Victim, 0, len(pods))
-	var atomic map[groupKey]*Victim
+	victims := make([]*Victim, 0, len(pods))
+	slab := make(victimSlab, len(pods))
+	atomic := make(map[groupKey]*Victim)
 	for _, p := range pods {
 		m, _ := r.membership(p, groups)
-		if m.unit == (groupKey{}) {
-			v := NewPodVictim(p, node)
+		switch {
+		case m.unit == groupKey{}:
+			v := slab.podVictim(p, node)
 			v.Kind, v.Priority = m.kind, m.priority
-			units = append(units, v)
-			continue
-		}
-		if atomic == nil {
-			atomic = r.atomicGroups(view, groups)
-		}
-		if v := atomic[m.unit]; !slices.Contains(units, v) {
-			units = append(units, v)
+			victims = append(victims, v)
+		case atomic[m.unit] == nil:
+			atomic[m.unit] = &Victim{Kind: m.kind, Group: m.unit.name, Priority: m.priority}
+			victims = append(victims, atomic[m.unit])
 		}
 	}
-	return units
+	if len(atomic) > 0 {
+		r.addMembers(atomic, view, groups)
+	}
+	return victims
 }
 
-// atomicGroups collects the atomic groups of the cluster with their bound pods.
-func (r Release) atomicGroups(view View, groups *Groups) map[groupKey]*Victim {
-	units := make(map[groupKey]*Victim)
-	for _, n := range view.Nodes() {
-		for _, p := range view.PodsOn(n) {
-			m, _ := r.membership(p, groups)
-			if m.unit == (groupKey{}) {
-				continue
-			}
-			v := units[m.unit]
-			if v == nil {
-				v = &Victim{Kind: m.kind, Group: m.unit.name, Priority: m.priority}
-				units[m.unit] = v
-			}
-			v.join(p, n, m.priority)
+// addMembers gives the victims of atomic groups their pods.
+func (r Release) addMembers(atomic map[groupKey]*Victim, view View, groups *Groups) {
+	for p, on := range possibleMembers(view, groups, slices.Collect(maps.Keys(atomic))) {
+		m, _ := r.membership(p, groups)
+		if v := atomic[m.unit]; v != nil {
+			v.join(p, on, m.priority)
 		}
 	}
-	for _, v := range units {
+	for _, v := range atomic {
 		v.sortPods()
 	}
-	return units
+}
+
+// A groupIndex is a view that can find the pods of atomic groups without reading every node.
+type groupIndex interface {
+	// membersOf returns nil if the index cannot answer for this view and these groups.
+	membersOf(view View, groups *Groups, atomic []groupKey) iter.Seq2[*Pod, *Node]
+}
+
+// possibleMembers yields the bound pods that may belong to the atomic groups, each with its node.
+func possibleMembers(view View, groups *Groups, atomic []groupKey) iter.Seq2[*Pod, *Node] {
+	if index, ok := view.(groupIndex); ok {
+		if members := index.membersOf(view, groups, atomic); members != nil {
+			return members
+		}
+	}
+	return func(yield func(*Pod, *Node) bool) {
+		for _, n := range view.Nodes() {
+			for _, p := range view.PodsOn(n) {
+				if !yield(p, n) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// A victimSlab makes the victims of many single pods with one allocation, where [NewPodVictim] needs three
+// for each. No memory is used twice, so whoever is shown a victim may keep it.
+type victimSlab []struct {
+	victim Victim
+	pod    [1]*Pod
+	on     [1]*Node
+}
+
+func (s *victimSlab) podVictim(p *Pod, on *Node) *Victim {
+	if len(*s) == 0 {
+		*s = make(victimSlab, 32) // about the pods of one node
+	}
+	x := &(*s)[0]
+	*s = (*s)[1:]
+	x.pod[0], x.on[0] = p, on
+	x.victim = Victim{Priority: p.Priority, Pods: x.pod[:], Nodes: x.on[:]}
+	return &x.victim
 }
 
 // join adds a pod to a group's victim; sortPods must follow the last one.

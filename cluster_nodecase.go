@@ -1,0 +1,83 @@
+package preemption
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// NodeCase returns what [SelectVictimsOnNode] needs to know about one node of the cluster: a fresh dry run,
+// the victims with their groups, the nominated pods, the release, and the PDBs that cover those victims.
+// Policies such as BudgetPolicy and Eligible are yours to set. The example "Steps" shows the whole loop.
+//
+// filters is what [Filter.Prepare] returned for this preemptor and this cluster. Nil accepts every node.
+//
+// The case is yours: changing its lists or its victims changes nothing in the cluster. The pods, nodes and
+// PDBs in them are still the objects that you gave to the cluster, and must not be modified.
+//
+// With [ClusterState.CustomGroups] the preemptor's own group is not among the victims. A nominated pod
+// whose group has a higher priority is listed as a copy with that priority.
+//
+// It is an error if the preemptor is invalid or bound, or if the cluster has no node of that name. It is
+// also an error if the cluster has queues or elastic groups, whose rules only [Evaluator.Preempt] knows.
+//
+// The cost grows with the victims' pods, not with the cluster. Calls may run concurrently.
+func (c *Cluster) NodeCase(preemptor *Pod, node *Node, filters Prepared) (NodeCase, error) {
+	if preemptor == nil {
+		return NodeCase{}, errors.New("preemption: the preemptor is nil: pass the pending pod")
+	}
+	if node == nil {
+		return NodeCase{}, fmt.Errorf("preemption: pod %s: the node is nil: pass one of Cluster.Nodes", preemptor)
+	}
+	if c.hasTenants() {
+		return NodeCase{}, fmt.Errorf("preemption: pod %s: the cluster has tenants (queues or elastic groups), "+
+			"whose rules SelectVictimsOnNode does not know: use Evaluator.Preempt", preemptor)
+	}
+	if err := c.validatePending(preemptor); err != nil {
+		return NodeCase{}, err
+	}
+	slot := c.byName[node.Name]
+	if slot == nil {
+		return NodeCase{}, fmt.Errorf("preemption: pod %s: node %s is unknown: pass one of Cluster.Nodes", preemptor, node.Name)
+	}
+	if filters == nil {
+		filters = fitsEverywhere{}
+	}
+	run, err := filters.Begin(slot.node)
+	if err != nil {
+		return NodeCase{}, stepError("begin", slot.node, nil, err)
+	}
+
+	victims := c.victimsOn(slot)
+	if own := c.ownGroups(preemptor); own != nil {
+		victims = slices.DeleteFunc(victims, own)
+	}
+	for i, v := range victims {
+		if v.Pods[0].Group != "" { // the cluster may share this victim with other calls
+			victims[i] = v.clone()
+		}
+	}
+	return c.nodeCase(preemptor, slot, filters, run, victims), nil
+}
+
+// nodeCase completes the case of a node, given its dry run and its victims.
+func (c *Cluster) nodeCase(preemptor *Pod, s *nodeSlot, filters Prepared, run DryRun, victims []*Victim) NodeCase {
+	nominated := slices.Clone(c.nominated[s.name])
+	for i, p := range nominated {
+		if priority := c.nomineePriority(p); priority != p.Priority {
+			raised := *p
+			raised.Priority = priority
+			nominated[i] = &raised
+		}
+	}
+	return NodeCase{
+		Preemptor: preemptor, Node: s.node, DryRun: run, Nominated: nominated, Victims: victims,
+		Budgets: c.budgetsCovering(victims), Release: c.release, Monotone: monotone(filters),
+	}
+}
+
+func (v *Victim) clone() *Victim {
+	clone := *v
+	clone.Pods, clone.Nodes = slices.Clone(v.Pods), slices.Clone(v.Nodes)
+	return &clone
+}

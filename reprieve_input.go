@@ -1,0 +1,83 @@
+package preemption
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// A NodeCase may be filled in by hand. These checks turn a slip into an error that names the field, where
+// it would otherwise cause a panic or free the same room twice.
+
+func (c *NodeCase) validate() error {
+	if c.Preemptor == nil {
+		return c.invalid(nil, errors.New("NodeCase.Preemptor is nil: set it to the pending pod"))
+	}
+	if err := c.BudgetPolicy.validate(); err != nil {
+		return c.invalid(nil, err)
+	}
+	if c.AnyPriority && c.Eligible == nil {
+		return c.invalid(nil, errNoEligible)
+	}
+	if i := slices.Index(c.Nominated, nil); i >= 0 {
+		return c.invalid(nil, fmt.Errorf("NodeCase.Nominated[%d] is nil: leave it out", i))
+	}
+	if i := slices.Index(c.Budgets, nil); i >= 0 {
+		return c.invalid(nil, fmt.Errorf("NodeCase.Budgets[%d] is nil: leave that PDB out", i))
+	}
+	return c.validateVictims()
+}
+
+func (c *NodeCase) validateVictims() error {
+	seen := make(map[*Pod]bool, len(c.Victims))
+	for i, v := range c.Victims {
+		if v == nil {
+			return c.invalid(nil, fmt.Errorf("NodeCase.Victims[%d] is nil: leave that victim out", i))
+		}
+		if len(v.Pods) == 0 || len(v.Pods) != len(v.Nodes) {
+			return c.invalid(nil, fmt.Errorf("victim %d has %d pods on %d nodes: give it Pods, and Nodes with the node of each",
+				i, len(v.Pods), len(v.Nodes)))
+		}
+		for j, p := range v.Pods {
+			on := v.Nodes[j]
+			switch {
+			case p == nil:
+				return c.invalid(nil, fmt.Errorf("NodeCase.Victims[%d].Pods[%d] is nil: leave that pod out", i, j))
+			case p.NodeName != "" && on == nil:
+				return c.invalid(p, fmt.Errorf("NodeCase.Victims[%d].Nodes[%d] is nil: set it to node %s", i, j, p.NodeName))
+			case p.NodeName != "" && p.NodeName != on.Name:
+				return c.invalid(p, fmt.Errorf("the pod is not on the node %s that its victim names, but on %s", on.Name, p.NodeName))
+			case seen[p]:
+				return c.invalid(p, errors.New("the pod is among the victims twice"))
+			}
+			seen[p] = true
+		}
+	}
+	return nil
+}
+
+// fitTest returns the test that the selection makes. A node without potential victims needs none, so
+// only here is a missing dry run an error.
+func (c *NodeCase) fitTest() (*fitTest, error) {
+	if c.DryRun == nil {
+		return nil, c.invalid(nil, errors.New("NodeCase.DryRun is nil: use Cluster.NodeCase, Prepared.Begin or NewDryRun"))
+	}
+	nominated := holding(nil, c.Nominated, c.Preemptor)
+	if len(nominated) > 0 && c.lacksNode() {
+		return nil, c.invalid(nil, errNoCaseNode)
+	}
+	return &fitTest{node: c.Node, run: c.DryRun, nominated: nominated}, nil
+}
+
+// lacksNode reports whether Node is nil although the victims name their nodes. A caller with types of its
+// own may leave all nodes nil.
+func (c *NodeCase) lacksNode() bool {
+	return c.Node == nil && slices.ContainsFunc(c.Victims, func(v *Victim) bool { return v.Nodes[0] != nil })
+}
+
+var errNoCaseNode = errors.New("NodeCase.Node is nil: set it to the node that the dry run is of")
+
+// invalid wraps an error about the case. p is the pod at fault, or nil.
+func (c *NodeCase) invalid(p *Pod, err error) error {
+	return stepError("select victims", c.Node, p, err)
+}
