@@ -265,6 +265,9 @@ func budgetsOf(entries []*budgetEntry) []*PodDisruptionBudget {
 
 // coverOf returns the set of budgets over a pod. An extender may name one that the cluster lacks.
 func (c *Cluster) coverOf(p *Pod) int32 {
+	if c.budgets.byNamespace[p.Namespace] == nil {
+		return noCover // which is quicker to learn than the pod's number
+	}
 	if id := c.pods.find(p.Namespace, p.Name); id != none {
 		return c.pods.at(id).cover
 	}

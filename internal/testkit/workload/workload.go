@@ -20,6 +20,10 @@ import (
 type Shape struct {
 	Nodes, Pods int // pods on each node
 	Budgets     int // one for each of so many applications, of 2,500
+	// OwnNamespaces gives each application, with its PDB, a namespace of its own.
+	OwnNamespaces bool
+	// Groups makes one pod of each node part of an atomic group that spans four nodes.
+	Groups bool
 }
 
 const (
@@ -33,7 +37,14 @@ var priorities = [...]int32{0, 100, 1000, 5000, 10_000, 100_000}
 var epoch = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func (s Shape) String() string {
-	return fmt.Sprintf("nodes=%d/pods=%d/pdbs=%d", s.Nodes, s.Pods, s.Budgets)
+	name := fmt.Sprintf("nodes=%d/pods=%d/pdbs=%d", s.Nodes, s.Pods, s.Budgets)
+	if s.OwnNamespaces {
+		name += "/own-namespaces"
+	}
+	if s.Groups {
+		name += "/groups"
+	}
+	return name
 }
 
 // Case returns a cluster of the shape, the same for the same seed. It has no
@@ -62,7 +73,36 @@ func (s Shape) Case(seed uint64) golden.Case {
 			Selector: &golden.Selector{MatchLabels: map[string]string{"app": app(i / namespaces)}},
 		})
 	}
+	if s.OwnNamespaces {
+		separateApps(&c)
+	}
+	if s.Groups {
+		groupFirstPods(&c, s.Pods)
+	}
 	return c
+}
+
+func separateApps(c *golden.Case) {
+	for i := range c.Pods {
+		c.Pods[i].Namespace += "-" + c.Pods[i].Labels["app"]
+	}
+	for i := range c.PDBs {
+		c.PDBs[i].Namespace += "-" + c.PDBs[i].Selector.MatchLabels["app"]
+	}
+}
+
+// groupFirstPods puts the first pods of every four nodes into an atomic group.
+func groupFirstPods(c *golden.Case, podsPerNode int) {
+	for node := range c.Nodes {
+		p := &c.Pods[node*podsPerNode]
+		if node%4 == 0 {
+			c.PodGroups = append(c.PodGroups, golden.PodGroup{
+				Namespace: p.Namespace, Name: fmt.Sprint("group-", node/4), Priority: p.Priority, DisruptionMode: golden.ModeAll,
+			})
+		}
+		g := c.PodGroups[node/4]
+		p.Namespace, p.Group, p.Priority = g.Namespace, g.Name, g.Priority
+	}
 }
 
 // pod returns a pod of some application. With 100 budgets 4 % of the pods are

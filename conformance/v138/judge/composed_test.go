@@ -1,0 +1,1 @@
+../../_judge/composed_test.go
