@@ -146,6 +146,7 @@ func preemptGang(b *testing.B, e *Evaluator, c *Cluster, g *Gang, planner Planne
 // BenchmarkCliffs times a custom scheduler's settings on 5,000 nodes of 30 pods. Package simulate
 // has the rows of FewestStranded.
 func BenchmarkCliffs(b *testing.B) {
+	SkipUnlessLarge(b)
 	c := gpuCluster(b, gpuState(5000, 0, false))
 	for _, x := range cliffSettings() {
 		b.Run(x.name, func(b *testing.B) { preemptInTurn(b, &x.evaluator, c, gpuPreemptors(0), nil) })
@@ -175,6 +176,7 @@ func BenchmarkCliffs(b *testing.B) {
 // BenchmarkChurn replaces pods and then decides, and times both: the first decision after updates
 // does part of their work. Its last case builds a new cluster for each decision instead.
 func BenchmarkChurn(b *testing.B) {
+	SkipUnlessLarge(b)
 	s := gpuState(5000, 0, false)
 	c, r := gpuCluster(b, s), rand.New(rand.NewSource(2))
 	for _, replaced := range []int{0, 50, 500, 5000} {
@@ -207,6 +209,7 @@ func replacePod(tb testing.TB, c *Cluster, p *Pod) {
 
 // BenchmarkGangShapes times the constraints of training jobs beside a plain gang, on 5,000 nodes.
 func BenchmarkGangShapes(b *testing.B) {
+	SkipUnlessLarge(b)
 	s := gpuState(5000, 0, false)
 	for i, n := range s.Nodes {
 		n.Labels = map[string]string{"host": n.Name, "rack": fmt.Sprint(i / nodesPerRack), "zone": fmt.Sprint(i / nodesPerRack % 3)}
@@ -233,6 +236,7 @@ func BenchmarkGangShapes(b *testing.B) {
 
 // BenchmarkGangScale times the search over sets of victims on ever more nodes, with queues.
 func BenchmarkGangScale(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, nodes := range []int{500, 5000} {
 		b.Run(fmt.Sprint("nodes=", nodes), func(b *testing.B) {
 			c, g := gpuCluster(b, tenantState(nodes, 0.3)), gpuGang(false)
@@ -288,6 +292,7 @@ func inLender(pods []*Pod) []*Pod {
 // BenchmarkTenants times decisions and updates with queues on 5,000 nodes of 30 pods, in 125 racks,
 // and reclaim on a tenth and ten times of that.
 func BenchmarkTenants(b *testing.B) {
+	SkipUnlessLarge(b)
 	s := tenantState(5000, 0.3)
 	c, pods := gpuCluster(b, s), inLender(gpuPreemptors(0))
 	b.Run("reclaim/Preempt", func(b *testing.B) { preemptInTurn(b, &Evaluator{}, c, pods, nil) })

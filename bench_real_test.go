@@ -20,6 +20,7 @@ import (
 // one after another: victims go and the preemptor takes their place, outside the
 // clock. It reports percentiles of the time that a decision takes.
 func BenchmarkReal(b *testing.B) {
+	preemption.SkipUnlessLarge(b)
 	for _, x := range []struct {
 		kind  population.Kind
 		nodes int
@@ -115,6 +116,7 @@ func follow(b *testing.B, c *preemption.Cluster, r *preemption.Result) {
 // BenchmarkProductionScale shows how decisions for pods with affinity and topology spread grow
 // with the cluster. conformance/v137 compares the same pods with kube-scheduler.
 func BenchmarkProductionScale(b *testing.B) {
+	preemption.SkipUnlessLarge(b)
 	for _, nodes := range []int{500, 5000} {
 		c := workload.Production(nodes, 1)
 		state, err := replay.State(&c, preemption.Release137)

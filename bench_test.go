@@ -11,7 +11,16 @@ import (
 	"time"
 )
 
-// benchCases are the cases of BenchmarkPreempt and its twin.
+var large = flag.Bool("large", false, "also run the benchmarks of large and adversarial clusters, which take several GB")
+
+// SkipUnlessLarge keeps a benchmark out of the default run.
+func SkipUnlessLarge(b *testing.B) {
+	if !*large {
+		b.Skip("runs with -large")
+	}
+}
+
+// benchCases are the cases of BenchmarkPreemptLarge and of the benchmarks of policies.
 var benchCases = []struct {
 	name      string
 	workload  workload
@@ -46,12 +55,22 @@ func benchmarkCases(b *testing.B, decide func(*Evaluator, context.Context, *Clus
 	}
 }
 
-func BenchmarkPreempt(b *testing.B)     { benchmarkCases(b, (*Evaluator).Preempt) }
-func BenchmarkPreemptTwin(b *testing.B) { benchmarkCases(b, (*Evaluator).preemptSlow) }
+// BenchmarkPreemptLarge decides on 10,000 nodes of 50 pods.
+func BenchmarkPreemptLarge(b *testing.B) {
+	SkipUnlessLarge(b)
+	benchmarkCases(b, (*Evaluator).Preempt)
+}
+
+// BenchmarkPreemptLargeWithoutEngine makes the same decisions by evaluating every node.
+func BenchmarkPreemptLargeWithoutEngine(b *testing.B) {
+	SkipUnlessLarge(b)
+	benchmarkCases(b, (*Evaluator).preemptSlow)
+}
 
 // BenchmarkMixed decides on requests of all sizes and priorities and reports the
 // 99th percentile of the time a decision takes.
 func BenchmarkMixed(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, nodes := range []int{1523, 4000, 10_000, 12_000, 100_000} {
 		b.Run(fmt.Sprintf("nodes=%d", nodes), func(b *testing.B) {
 			c := workload{nodes: nodes, pods: 50, budgets: 750, covered: 0.1}.cluster(benchSeed)
@@ -66,6 +85,7 @@ var mostNodes = flag.Int("most-nodes", 100_000, "up to how many nodes BenchmarkN
 // of 1 to 8 cores: how fast does the time grow? It reports memory beyond the caller's
 // objects too.
 func BenchmarkNodes(b *testing.B) {
+	SkipUnlessLarge(b)
 	for nodes := 10_000; nodes <= *mostNodes; nodes *= 10 {
 		b.Run(fmt.Sprintf("nodes=%d/pods=10", nodes), func(b *testing.B) {
 			state := workload{nodes: nodes, pods: 10}.state(benchSeed)
@@ -133,6 +153,7 @@ func benchmarkPercentiles(b *testing.B, e *Evaluator, c *Cluster, preemptors []*
 // BenchmarkBuild reports how much memory a cluster takes beyond the objects that
 // the caller gave it.
 func BenchmarkBuild(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, nodes := range []int{1000, 10_000} {
 		b.Run(fmt.Sprintf("nodes=%d/pods=50", nodes), func(b *testing.B) {
 			state := workload{nodes: nodes, pods: 50}.state(benchSeed)
@@ -151,6 +172,7 @@ func BenchmarkBuild(b *testing.B) {
 // BenchmarkBuildLevels builds a large cluster of eight dimensions whose pods have one
 // priority, or a level's worth each of 32: levels are to cost less than all the rest.
 func BenchmarkBuildLevels(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, levels := range []int{1, 32} {
 		b.Run(fmt.Sprintf("nodes=100000/pods=16/dims=8/levels=%d", levels), func(b *testing.B) {
 			state := manyDimensions(100_000, 16, levels)
@@ -184,6 +206,7 @@ func manyDimensions(nodes, pods, priorities int) ClusterState {
 
 // BenchmarkClone measures a copy of the clusters that BenchmarkBuild builds.
 func BenchmarkClone(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, nodes := range []int{1000, 10_000} {
 		b.Run(fmt.Sprintf("nodes=%d/pods=50", nodes), func(b *testing.B) {
 			c := workload{nodes: nodes, pods: 50}.cluster(benchSeed)
@@ -197,6 +220,7 @@ func BenchmarkClone(b *testing.B) {
 // BenchmarkUpdate measures one event on a cluster of 10,000 nodes with 50 pods
 // each. Events come in pairs that undo each other; the figure is for one.
 func BenchmarkUpdate(b *testing.B) {
+	SkipUnlessLarge(b)
 	c := workload{nodes: 10_000, pods: 50, budgets: 750, covered: 0.3}.cluster(benchSeed)
 	must := func(b *testing.B, err error) {
 		if err != nil {
@@ -349,6 +373,7 @@ func BenchmarkUpdate(b *testing.B) {
 // the nodes have: a new one, the engine's third to seventh, and one that takes the
 // place of a resource which no pod requests any more.
 func BenchmarkNewResource(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, nodes := range []int{800, 10_000} {
 		s := workload{nodes: nodes, pods: 50}.state(benchSeed)
 		for i := range s.Nodes {
@@ -424,86 +449,6 @@ func groupedCluster(b *testing.B, nodes, members int) *Cluster {
 	return c
 }
 
-// functionCases are the cases of the benchmarks of single functions.
-var functionCases = []struct {
-	name     string
-	workload workload
-}{
-	{"plain", workload{}},
-	{"pdb30", workload{budgets: 750, covered: 0.3}},
-}
-
-// benchmarkFunctions runs a benchmark for each case and size. The cluster is made
-// outside the clock.
-func benchmarkFunctions(b *testing.B, nodes int, run func(*testing.B, ClusterState, *Cluster)) {
-	for _, pods := range []int{30, 50, 110} {
-		for _, x := range functionCases {
-			w := x.workload
-			w.nodes, w.pods = nodes, pods
-			b.Run(fmt.Sprintf("nodes=%d/pods=%d/%s", nodes, pods, x.name), func(b *testing.B) {
-				s := w.state(benchSeed)
-				c, err := NewCluster(s)
-				if err != nil {
-					b.Fatal(err)
-				}
-				b.ReportAllocs()
-				run(b, s, c)
-			})
-		}
-	}
-}
-
-// BenchmarkSelectVictimsOnNode clears one node for four cores, with the dry run
-// of the built-in filters begun afresh each time.
-func BenchmarkSelectVictimsOnNode(b *testing.B) {
-	benchmarkFunctions(b, 1, func(b *testing.B, s ClusterState, c *Cluster) {
-		p := asking(4, 8)
-		prepared, err := All(DefaultFilters()...).Prepare(p, c)
-		if err != nil {
-			b.Fatal(err)
-		}
-		node := c.Nodes()[0]
-		victims := Victims(node, c, nil)
-		for b.Loop() {
-			run, err := prepared.Begin(node)
-			if err != nil {
-				b.Fatal(err)
-			}
-			selection, err := SelectVictimsOnNode(NodeCase{
-				Preemptor: p, Node: node, DryRun: run, Victims: victims, Budgets: s.DisruptionBudgets,
-			})
-			if err != nil || len(selection.Victims) == 0 {
-				b.Fatal(selection, err)
-			}
-		}
-	})
-}
-
-// BenchmarkFilterVictimsWithPDBViolation splits the victims of one node by 750
-// budgets, or by none.
-func BenchmarkFilterVictimsWithPDBViolation(b *testing.B) {
-	benchmarkFunctions(b, 1, func(b *testing.B, s ClusterState, c *Cluster) {
-		victims := Victims(c.Nodes()[0], c, nil)
-		slices.SortStableFunc(victims, func(a, b *Victim) int { return CompareImportance(b, a) })
-		for b.Loop() {
-			FilterVictimsWithPDBViolation(victims, s.DisruptionBudgets)
-		}
-	})
-}
-
-// BenchmarkPickOneNode chooses between the candidates of 1,000 nodes.
-func BenchmarkPickOneNode(b *testing.B) {
-	benchmarkFunctions(b, 1000, func(b *testing.B, _ ClusterState, c *Cluster) {
-		x, err := (&Evaluator{}).Examine(context.Background(), c, asking(4, 8))
-		if err != nil || len(x.Candidates) < 500 {
-			b.Fatal(len(x.Candidates), err)
-		}
-		for b.Loop() {
-			PickOneNode(x.Candidates)
-		}
-	})
-}
-
 // benchGang is a gang of so many members of 8 cores each.
 func benchGang(members int) *Gang {
 	g := &Gang{Namespace: "ns-0", Name: "training", Priority: 1_000_000}
@@ -518,6 +463,7 @@ func benchGang(members int) *Gang {
 // BenchmarkPreemptGroup times the best placement of a gang and reports how many
 // pods it evicts, beside what the way of kube-scheduler 1.37 would.
 func BenchmarkPreemptGroup(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, x := range []struct{ nodes, pods, members int }{{1000, 30, 100}, {10_000, 50, 1000}} {
 		b.Run(fmt.Sprintf("nodes=%d/pods=%d/gang=%d", x.nodes, x.pods, x.members), func(b *testing.B) {
 			g := benchGang(x.members)
@@ -558,6 +504,7 @@ func (w workload) clusterOf(tb testing.TB, r Release) *Cluster {
 // BenchmarkPreemptGroupGiven times the given placement of kube-scheduler 1.37, with
 // and without the placer.
 func BenchmarkPreemptGroupGiven(b *testing.B) {
+	SkipUnlessLarge(b)
 	c := workload{nodes: 1000, pods: 30}.clusterOf(b, Release137)
 	g := benchGang(100)
 	var e Evaluator
@@ -589,11 +536,13 @@ func BenchmarkPreemptGroupGiven(b *testing.B) {
 // and how many by kube-scheduler's policy. In the case mixed an op is a thousand
 // decisions of all sizes and priorities.
 func BenchmarkPreemptBest(b *testing.B) {
+	SkipUnlessLarge(b)
 	benchmarkPolicy(b, Evaluator{Victims: VictimsBest, Budgets: BudgetsExact})
 }
 
 // BenchmarkPreemptRespected is the reprieve where budgets are respected.
 func BenchmarkPreemptRespected(b *testing.B) {
+	SkipUnlessLarge(b)
 	benchmarkPolicy(b, Evaluator{Budgets: BudgetsRespected})
 }
 

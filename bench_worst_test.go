@@ -93,9 +93,9 @@ func adapted(nodes, pods int, change func(*rand.Rand, *Pod)) ClusterState {
 	return s
 }
 
-// BenchmarkWorst decides on clusters that are hard for the engine. The goal is two
-// milliseconds each.
+// BenchmarkWorst decides on clusters that are hard for the engine.
 func BenchmarkWorst(b *testing.B) {
+	SkipUnlessLarge(b)
 	for _, x := range worstCases {
 		var c *Cluster // shared by the sizes, built once one of them is asked for
 		for _, size := range worstSizes {
@@ -202,6 +202,7 @@ func benchFilters(c *Cluster) map[string]Filter {
 // BenchmarkFilters decides with one filter of a caller beside the built-in ones,
 // with something to preempt and with nothing that helps.
 func BenchmarkFilters(b *testing.B) {
+	SkipUnlessLarge(b)
 	c := workload{nodes: 10_000, pods: 50}.cluster(benchSeed)
 	filters := benchFilters(c)
 	filters["none"] = nil
@@ -230,6 +231,7 @@ func BenchmarkFilters(b *testing.B) {
 // BenchmarkStatuses decides with the status of every node known, as in a
 // PostFilter, and with a monotone filter that refuses nothing.
 func BenchmarkStatuses(b *testing.B) {
+	SkipUnlessLarge(b)
 	c := workload{nodes: 2000, pods: 30}.cluster(benchSeed)
 	unschedulable := func(*Node) (Status, bool) { return Status{Code: Unschedulable}, true }
 	for _, x := range []struct {
@@ -255,6 +257,7 @@ func BenchmarkStatuses(b *testing.B) {
 // BenchmarkStream decides for identical preemptors of one job, one after another,
 // each decision committed. An op is the whole job; the figure is for one of them.
 func BenchmarkStream(b *testing.B) {
+	SkipUnlessLarge(b)
 	const arriving = 1000
 	b.Run(fmt.Sprintf("nodes=10000/pods=50/pods-arriving=%d", arriving), func(b *testing.B) {
 		cluster := workload{nodes: 10_000, pods: 50}.cluster(benchSeed)
@@ -285,6 +288,7 @@ func BenchmarkStream(b *testing.B) {
 // BenchmarkParallel makes queries on one cluster from as many goroutines as there
 // are cores: compare -cpu 1 and -cpu 2.
 func BenchmarkParallel(b *testing.B) {
+	SkipUnlessLarge(b)
 	c := workload{nodes: 10_000, pods: 50}.cluster(benchSeed)
 	e := Evaluator{}
 	preemptors := slices.Values([]*Pod{asking(4, 8), asking(16, 32), asking(48, 96)})
@@ -302,6 +306,7 @@ func BenchmarkParallel(b *testing.B) {
 
 // BenchmarkCold times the first decision on a cluster that was just built, of 5,000 nodes.
 func BenchmarkCold(b *testing.B) {
+	SkipUnlessLarge(b)
 	s, p := gpuState(5000, 0, false), gpuPreemptors(0)[0]
 	var deciding time.Duration
 	for b.Loop() {
@@ -337,6 +342,7 @@ func benchmarkSettings(b *testing.B, c *Cluster, pods []*Pod, settings []cliffSe
 // BenchmarkLowestCost compares the built-in order with the same as a custom one, which should take
 // at least 10 times as long.
 func BenchmarkLowestCost(b *testing.B) {
+	SkipUnlessLarge(b)
 	custom := Order{"custom cost", func(x, y *Candidate) int { return LowestCost.Compare(x, y) }}
 	at := func(i int, o Order) Evaluator { return Evaluator{Orders: slices.Insert(DefaultOrders(), i, o)} }
 	benchmarkSettings(b, costlyCluster(b), gpuPreemptors(0), []cliffSetting{
@@ -350,6 +356,7 @@ func BenchmarkLowestCost(b *testing.B) {
 // BenchmarkAnyPriority compares an Eligible with and without AnyPriority, which should at most
 // double the time. The preemptors' priority is in the middle of the running pods'.
 func BenchmarkAnyPriority(b *testing.B) {
+	SkipUnlessLarge(b)
 	pods := gpuPreemptors(0)
 	for _, p := range pods {
 		p.Priority = 400

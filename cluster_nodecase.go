@@ -8,7 +8,7 @@ import (
 
 // NodeCase returns what [SelectVictimsOnNode] needs to know about one node of the cluster: a fresh dry run,
 // the victims with their groups, the nominated pods, the release, and the PDBs that cover those victims.
-// Policies such as BudgetPolicy and Eligible are yours to set. The example "Steps" shows the whole loop.
+// Policies such as BudgetPolicy and Eligible are yours to set. The example "Loop" shows the whole loop.
 //
 // filters is what [Filter.Prepare] returned for this preemptor and this cluster. Nil accepts every node.
 //

@@ -77,7 +77,7 @@ func noVictims() Status { return Status{Code: Unresolvable, Reasons: []string{Re
 // status names their PDBs; see [ReasonProtectedBy].
 //
 // Call it only for a pod that fits on no node, may preempt, and is not waiting for earlier victims. The
-// example "Steps" makes these checks. It knows neither queues nor elastic groups: it would evict a pod
+// example "Loop" makes these checks. It knows neither queues nor elastic groups: it would evict a pod
 // within its team's guarantee, and end an elastic group whole. Use [Evaluator.Preempt] for those.
 //
 // An infeasible node is a Status, not an error. An error is a [StepError] that names the missing field,
