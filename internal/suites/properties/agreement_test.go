@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"example.com/preemption/preemptiontest"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -12,7 +14,7 @@ import (
 )
 
 // sameVictims compares victims by what callers see of them.
-var sameVictims = cmp.Options{cmpopts.IgnoreUnexported(preemption.Victim{}), cmpopts.EquateEmpty()}
+var sameVictims = cmp.Options{cmpopts.EquateEmpty()}
 
 // Preempt decides what Examine decides, in every field but for how often filters
 // were run, also with a caller's filters and criteria. Where a filter fails it may
@@ -21,12 +23,12 @@ var sameVictims = cmp.Options{cmpopts.IgnoreUnexported(preemption.Victim{}), cmp
 func TestAgreementProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, _ := drawEvaluator(t, s)
 		drawPolicy(t, e)
-		c := newCluster(t, s.state)
-		x, errExamine := e.Examine(t.Context(), c, s.preemptor)
-		r, errPreempt := e.Preempt(t.Context(), c, s.preemptor)
+		c := newCluster(t, s.ClusterState)
+		x, errExamine := e.Examine(t.Context(), c, s.Preemptor)
+		r, errPreempt := e.Preempt(t.Context(), c, s.Preemptor)
 		if errPreempt != nil {
 			if errExamine == nil || errExamine.Error() != errPreempt.Error() {
 				t.Fatalf("Examine: %v, Preempt: %v", errExamine, errPreempt)
@@ -76,21 +78,21 @@ func failures(x *preemption.Examination, err error) map[string]bool {
 
 // drawPolicy puts filters and criteria of the caller's own into the evaluator.
 func drawPolicy(t *rapid.T, e *preemption.Evaluator) {
-	if oneIn(t, 2, "own filters") {
+	if draw.OneIn(t, 2, "own filters") {
 		e.Filters = []preemption.Filter{}
 		for _, f := range rapid.Permutation(append(preemption.DefaultFilters(), preemption.FilterFunc(apart), atMost{3}, flaky{"n1"})).Draw(t, "filters") {
-			if f.Name() == "NodeResourcesFit" || oneIn(t, 2, f.Name()) {
+			if f.Name() == "NodeResourcesFit" || draw.OneIn(t, 2, f.Name()) {
 				e.Filters = append(e.Filters, f)
 			}
 		}
-		if oneIn(t, 3, "nested") {
+		if draw.OneIn(t, 3, "nested") {
 			e.Filters = []preemption.Filter{preemption.All(e.Filters...)}
 		}
 	}
-	if oneIn(t, 4, "own importance") {
+	if draw.OneIn(t, 4, "own importance") {
 		e.Compare = func(a, b *preemption.Victim) int { return preemption.CompareImportance(b, a) }
 	}
-	if oneIn(t, 4, "own orders") {
+	if draw.OneIn(t, 4, "own orders") {
 		e.Orders = rapid.Permutation(preemption.DefaultOrders()).Draw(t, "orders")
 	}
 }
@@ -185,19 +187,19 @@ func (flaky) Fits() (preemption.Status, error)               { return preemption
 func TestComposedProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
 		drawPolicy(t, e)
 		if e.Filters == nil {
 			e.Filters = preemption.DefaultFilters()
 		}
-		c := newCluster(t, s.state)
-		x, err := e.Examine(t.Context(), c, s.preemptor)
+		c := newCluster(t, s.ClusterState)
+		x, err := e.Examine(t.Context(), c, s.Preemptor)
 		if err != nil {
 			return
 		}
-		groups := preemption.NewGroups(s.state.PodGroups, s.state.CompositePodGroups)
-		prepared, err := preemption.All(e.Filters...).Prepare(s.preemptor, c)
+		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
+		prepared, err := preemption.All(e.Filters...).Prepare(s.Preemptor, c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -211,9 +213,9 @@ func TestComposedProperty(t *testing.T) {
 				continue // the flaky one, on its node
 			}
 			selection, err := preemption.SelectVictimsOnNode(preemption.NodeCase{
-				Preemptor: s.preemptor, Node: report.Node, DryRun: run, Nominated: w.nominatedTo(report.Node),
-				Victims: s.state.Release.Victims(report.Node, c, groups), Budgets: s.state.DisruptionBudgets,
-				Release: s.state.Release, Eligible: e.Eligible, Compare: e.Compare,
+				Preemptor: s.Preemptor, Node: report.Node, DryRun: run, Nominated: w.NominatedTo(report.Node),
+				Victims: s.Release.Victims(report.Node, c, groups), Budgets: s.DisruptionBudgets,
+				Release: s.Release, Eligible: e.Eligible, Compare: e.Compare,
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -235,19 +237,22 @@ func TestComposedProperty(t *testing.T) {
 func TestVictimsProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		w := twin{ClusterState: s.state}
-		c := newCluster(t, s.state)
-		groups := preemption.NewGroups(s.state.PodGroups, s.state.CompositePodGroups)
-		for _, n := range s.state.Nodes {
-			got := s.state.Release.Victims(n, c, groups)
-			if diff := cmp.Diff(w.victimsOn(n), got, sameVictims); diff != "" {
-				t.Fatalf("%v.Victims(%s) (-twin +got):\n%s", s.state.Release, n.Name, diff)
+		s := draw.Case(t)
+		w := twin{Case: s}
+		c := newCluster(t, s.ClusterState)
+		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
+		for _, n := range s.Nodes {
+			got := s.Release.Victims(n, c, groups)
+			if diff := cmp.Diff(w.VictimsOn(n), got, sameVictims); diff != "" {
+				t.Fatalf("%v.Victims(%s) (-twin +got):\n%s", s.Release, n.Name, diff)
 			}
-			if s.state.Release == preemption.ReleaseNewest {
-				if diff := cmp.Diff(got, preemption.Victims(n, c, groups), sameVictims); diff != "" {
-					t.Fatalf("Victims is not the newest release's:\n%s", diff)
-				}
+			if diff := cmp.Diff(got, s.Release.Victims(n, c, c.Groups()), sameVictims); diff != "" {
+				t.Fatalf("the victims differ with the cluster's own groups:\n%s", diff)
+			}
+			newest := s
+			newest.Release = preemption.ReleaseNewest
+			if diff := cmp.Diff(newest.VictimsOn(n), preemption.Victims(n, c, c.Groups()), sameVictims); diff != "" {
+				t.Fatalf("Victims is not the newest release's:\n%s", diff)
 			}
 		}
 	})
@@ -258,20 +263,20 @@ func TestVictimsProperty(t *testing.T) {
 func TestRemovedProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
-		c := newCluster(t, s.state)
-		x, err := e.Examine(t.Context(), c, s.preemptor)
+		c := newCluster(t, s.ClusterState)
+		x, err := e.Examine(t.Context(), c, s.Preemptor)
 		if err != nil {
 			return
 		}
-		groups := preemption.NewGroups(s.state.PodGroups, s.state.CompositePodGroups)
+		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
 		for i := range x.Nodes {
 			r := &x.Nodes[i]
 			if !r.Examined {
 				continue
 			}
-			want := filtered(s.state.Release.Victims(r.Node, c, groups), w.mayEvict)
+			want := naive.Filtered(s.Release.Victims(r.Node, c, groups), w.mayEvict)
 			if diff := cmp.Diff(want, r.Removed, sameVictims); diff != "" {
 				t.Fatalf("removed from %s (-Victims +removed):\n%s", r.Node.Name, diff)
 			}
@@ -287,13 +292,13 @@ func TestFilterLawsProperty(t *testing.T) {
 		t.Skip("each check is hundreds of dry runs")
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		if !oneIn(t, 8, "this one") { // an eighth will do
+		if !draw.OneIn(t, 8, "this one") { // an eighth will do
 			return
 		}
-		s := drawScenario(t)
-		c := newCluster(t, s.state)
-		f := pick(t, "filter", append(preemption.DefaultFilters(), preemption.All(preemption.DefaultFilters()...), preemption.FilterFunc(apart), atMost{3})...)
-		if err := preemptiontest.TestFilter(f, c, s.preemptor, drawPreemptor(t)); err != nil {
+		s := draw.Case(t)
+		c := newCluster(t, s.ClusterState)
+		f := draw.Pick(t, "filter", append(preemption.DefaultFilters(), preemption.All(preemption.DefaultFilters()...), preemption.FilterFunc(apart), atMost{3})...)
+		if err := preemptiontest.TestFilter(f, c, s.Preemptor, draw.Preemptor(t)); err != nil {
 			t.Fatal(err)
 		}
 	})

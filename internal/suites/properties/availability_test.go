@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
 	"pgregory.net/rapid"
 )
 
@@ -14,11 +15,11 @@ func TestAvailabilityProperty(t *testing.T) {
 	t.Parallel()
 	count := rapid.OneOf(rapid.IntRange(-1, 12), rapid.SampledFrom([]int{100, 101, 199, math.MaxInt32, math.MaxInt - 1, math.MaxInt}))
 	amount := func(t *rapid.T, label string) *preemption.Amount {
-		if !oneIn(t, 2, label) {
+		if !draw.OneIn(t, 2, label) {
 			return nil
 		}
 		a := &preemption.Amount{Value: count.Draw(t, "number")}
-		if oneIn(t, 2, "percent") {
+		if draw.OneIn(t, 2, "percent") {
 			a = &preemption.Amount{Percent: true, Value: rapid.IntRange(-1, 101).Draw(t, "percentage")}
 		}
 		return a

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -19,10 +21,10 @@ func TestCommitProperty(t *testing.T) {
 	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		c := newCluster(t, s.state)
+		s := draw.Case(t)
+		c := newCluster(t, s.ClusterState)
 		before := c.State()
-		r, err := (&preemption.Evaluator{}).Preempt(t.Context(), c, s.preemptor)
+		r, err := (&preemption.Evaluator{}).Preempt(t.Context(), c, s.Preemptor)
 		if err != nil {
 			return
 		}
@@ -31,8 +33,8 @@ func TestCommitProperty(t *testing.T) {
 		if err := k.Commit(r); err != nil {
 			t.Fatalf("commit: %v", err)
 		}
-		sameCluster(t, "committed", newCluster(t, committed(s.state, r)), k, s)
-		sameCluster(t, "original", newCluster(t, s.state), c, s)
+		sameCluster(t, "committed", newCluster(t, committed(s.ClusterState, r)), k, s)
+		sameCluster(t, "original", newCluster(t, s.ClusterState), c, s)
 		if diff := cmp.Diff(before, c.State()); diff != "" {
 			t.Fatalf("state of the original (-before +after):\n%s", diff)
 		}
@@ -52,17 +54,17 @@ func TestCommitGroupProperty(t *testing.T) {
 	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
-		g := &preemption.Gang{Namespace: "team", Name: "gang", Priority: pick[int32](t, "gang priority", 10, 3, 2), MinCount: 1}
+		s := draw.CaseOf(t, draw.Pick(t, "release", preemption.Release138, preemption.Release137))
+		g := &preemption.Gang{Namespace: "team", Name: "gang", Priority: draw.Pick[int32](t, "gang priority", 10, 3, 2), MinCount: 1}
 		for i := range rapid.IntRange(1, 3).Draw(t, "members") {
-			m := *s.preemptor
+			m := *s.Preemptor
 			m.Name, m.UID, m.HostPorts = fmt.Sprint("member", i), fmt.Sprint("u-member", i), nil
 			m.Requests = preemption.Resources{preemption.CPU: rapid.Int64Range(0, 3).Draw(t, "cpu")}
-			if g.Members = append(g.Members, &m); oneIn(t, 3, "member is known") {
-				s.state.Pods = append(s.state.Pods, &m)
+			if g.Members = append(g.Members, &m); draw.OneIn(t, 3, "member is known") {
+				s.Pods = append(s.Pods, &m)
 			}
 		}
-		c := newCluster(t, s.state)
+		c := newCluster(t, s.ClusterState)
 		r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, g, preemption.BestPlacement{})
 		if err != nil {
 			return
@@ -71,7 +73,7 @@ func TestCommitGroupProperty(t *testing.T) {
 		if err := c.CommitGroup(r); err != nil {
 			t.Fatalf("commit: %v", err)
 		}
-		want := evicted(s.state, r.Delete, r.ClearNominations)
+		want := evicted(s.ClusterState, r.Delete, r.ClearNominations)
 		for _, a := range r.Assignments {
 			switch {
 			case r.Nomination == preemption.SetNomination && a.Node != nil:
@@ -95,7 +97,7 @@ func TestCommitGroupProperty(t *testing.T) {
 // committed is the state after a decision, written down.
 func committed(s preemption.ClusterState, r *preemption.Result) preemption.ClusterState {
 	s = evicted(s, r.Delete, r.ClearNominations)
-	if (twin{ClusterState: s}).before("1.35") { // victims that are terminating are marked too
+	if (naive.Case{ClusterState: s}).Before("1.35") { // victims that are terminating are marked too
 		for _, p := range r.Terminating {
 			marked := *p
 			marked.Termination = preemption.TerminatingByPreemption
@@ -121,7 +123,7 @@ func evicted(s preemption.ClusterState, gone, cleared []*preemption.Pod) preempt
 	}
 	for _, p := range gone {
 		for i, b := range s.DisruptionBudgets {
-			if (twin{ClusterState: s}).covers(b, p) && !slices.Contains(b.Disrupted, p.Name) {
+			if (naive.Case{ClusterState: s}).Covers(b, p) && !slices.Contains(b.Disrupted, p.Name) {
 				less := *b
 				if less.Allowed > 0 {
 					less.Allowed--
@@ -156,7 +158,7 @@ func nominatedIn(s preemption.ClusterState, p *preemption.Pod, node string) pree
 
 // sameCluster compares two clusters by their state, by that of a cluster built
 // from it, and by what they decide.
-func sameCluster(t *rapid.T, what string, want, got *preemption.Cluster, s scenario) {
+func sameCluster(t *rapid.T, what string, want, got *preemption.Cluster, s naive.Case) {
 	t.Helper()
 	if diff := cmp.Diff(want.State(), got.State()); diff != "" {
 		t.Fatalf("%s: state (-want +got):\n%s", what, diff)
@@ -164,7 +166,7 @@ func sameCluster(t *rapid.T, what string, want, got *preemption.Cluster, s scena
 	if diff := cmp.Diff(want.State(), newCluster(t, got.State()).State()); diff != "" {
 		t.Fatalf("%s: state of a cluster built from the state (-want +got):\n%s", what, diff)
 	}
-	for _, p := range []*preemption.Pod{s.preemptor, {Namespace: "team", Name: "another", UID: "7", Priority: 4, Requests: preemption.Resources{preemption.CPU: 2}}} {
+	for _, p := range []*preemption.Pod{s.Preemptor, {Namespace: "team", Name: "another", UID: "7", Priority: 4, Requests: preemption.Resources{preemption.CPU: 2}}} {
 		for _, c := range []*preemption.Cluster{got, newCluster(t, got.State()), got.Clone()} {
 			if diff := cmp.Diff(decisions(t, want, p), decisions(t, c, p)); diff != "" {
 				t.Fatalf("%s: decision for %s (-want +got):\n%s", what, p, diff)
@@ -190,22 +192,22 @@ func TestStaleCommitProperty(t *testing.T) {
 	t.Parallel()
 	stale, fresh := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		c := newCluster(t, s.state)
-		r, err := (&preemption.Evaluator{}).Preempt(t.Context(), c, s.preemptor)
+		s := draw.Case(t)
+		c := newCluster(t, s.ClusterState)
+		r, err := (&preemption.Evaluator{}).Preempt(t.Context(), c, s.Preemptor)
 		if err != nil || r.Outcome != preemption.OutcomePreempt {
 			return
 		}
-		m := &ledgerOfUpdates{cluster: c, state: s.state}
+		m := &ledgerOfUpdates{cluster: c, state: s.ClusterState}
 		for range 4 {
 			update := rapid.SampledFrom(slices.Sorted(maps.Keys(m.updates()))).Draw(t, "update")
 			m.updates()[update](t)
 		}
 		// What the decision is about changes more often than by chance.
 		victim := r.Victims[0].Pods[0]
-		switch pick(t, "aimed at", "", "", "preemptor", "victim", "victim is gone") {
+		switch draw.Pick(t, "aimed at", "", "", "preemptor", "victim", "victim is gone") {
 		case "preemptor":
-			again := s.preemptor.Clone()
+			again := s.Preemptor.Clone()
 			again.UID = "another"
 			_ = c.UpdatePod(again) // an error where it is not queued
 		case "victim":

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -13,10 +14,10 @@ import (
 func TestConcurrentQueriesProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, _ := drawEvaluator(t, s)
-		c := newCluster(t, s.state)
-		preemptors := []*preemption.Pod{s.preemptor, drawPreemptor(t), drawPreemptor(t)}
+		c := newCluster(t, s.ClusterState)
+		preemptors := []*preemption.Pod{s.Preemptor, draw.Preemptor(t), draw.Preemptor(t)}
 		query := func(i int) verdict {
 			p := preemptors[i%len(preemptors)]
 			if i%2 == 0 {

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -15,10 +17,10 @@ import (
 func TestDecisionProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
 		want := w.decide()
-		x, err := e.Examine(context.Background(), newCluster(t, s.state), s.preemptor)
+		x, err := e.Examine(context.Background(), newCluster(t, s.ClusterState), s.Preemptor)
 		if want.Outcome == "unhelpful" && len(want.Failed) > 0 {
 			if err == nil {
 				t.Fatalf("Examine = %v, want the errors of nodes %v", x.Outcome, want.Failed)
@@ -37,27 +39,27 @@ func TestDecisionProperty(t *testing.T) {
 }
 
 // drawEvaluator draws settings, for the evaluator and for the twin.
-func drawEvaluator(t *rapid.T, s scenario) (*preemption.Evaluator, twin) {
-	e := &preemption.Evaluator{Parallelism: pick(t, "parallelism", 0, 1, 3, 8)}
-	if oneIn(t, 3, "protected") {
+func drawEvaluator(t *rapid.T, s naive.Case) (*preemption.Evaluator, twin) {
+	e := &preemption.Evaluator{Parallelism: draw.Pick(t, "parallelism", 0, 1, 3, 8)}
+	if draw.OneIn(t, 3, "protected") {
 		// Pods of tier y are spared, and so is everything of which a pod is on n1.
 		e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
 			return v.Pods[0].Labels["tier"] != "y" && n.Name != "n1"
 		}
 	}
-	if oneIn(t, 3, "sampled") {
+	if draw.OneIn(t, 3, "sampled") {
 		offset := rapid.IntRange(0, 4).Draw(t, "offset")
 		e.Sampling = &preemption.Sampling{
-			Percent: pick(t, "percent", 0, 30, 60, 100), Min: rapid.IntRange(1, 3).Draw(t, "min"),
+			Percent: draw.Pick(t, "percent", 0, 30, 60, 100), Min: rapid.IntRange(1, 3).Draw(t, "min"),
 			Offset: func(int) int { return offset },
 		}
 	}
-	if oneIn(t, 4, "statuses known") {
+	if draw.OneIn(t, 4, "statuses known") {
 		e.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
 			return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"known"}}, n.Name != "n1"
 		}
 	}
-	return e, twin{ClusterState: s.state, preemptor: s.preemptor, eligible: e.Eligible, sampling: e.Sampling, statuses: e.Statuses}
+	return e, twin{Case: s, eligible: e.Eligible, sampling: e.Sampling, statuses: e.Statuses}
 }
 
 func newCluster(t rapid.TB, state preemption.ClusterState) *preemption.Cluster {

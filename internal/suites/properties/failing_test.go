@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -96,9 +97,9 @@ func TestFailingFiltersProperty(t *testing.T) {
 	t.Parallel()
 	met, missed := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		c := newCluster(t, s.state)
-		monotone := oneIn(t, 2, "monotone")
+		s := draw.Case(t)
+		c := newCluster(t, s.ClusterState)
+		monotone := draw.OneIn(t, 2, "monotone")
 		var inner preemption.Filter = preemption.PodsFilter("Few", monotone, func(_ *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) preemption.Status {
 			if len(pods) > 4 {
 				return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"few"}}
@@ -112,14 +113,14 @@ func TestFailingFiltersProperty(t *testing.T) {
 			return &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), f)}, f.failures
 		}
 		e, failed := evaluator(rarely)
-		r, err := e.Preempt(t.Context(), c, s.preemptor)
+		r, err := e.Preempt(t.Context(), c, s.Preemptor)
 		if failed.count == 0 {
 			e, _ = evaluator(0)
 			missed++
 		} else {
 			met++
 		}
-		x, errX := e.Examine(t.Context(), c, s.preemptor)
+		x, errX := e.Examine(t.Context(), c, s.Preemptor)
 		if (err != nil) != (errX != nil) {
 			t.Fatalf("after %d failures Preempt returns error %v, Examine %v", failed.count, err, errX)
 		}

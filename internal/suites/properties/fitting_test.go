@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -14,17 +16,17 @@ import (
 func TestFittingProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
-		if oneIn(t, 3, "a filter of the caller's") {
+		if draw.OneIn(t, 3, "a filter of the caller's") {
 			e.Filters = append(preemption.DefaultFilters(), preemption.FilterFunc(
 				func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
 					return preemption.Status{}
 				}))
 		}
-		c := newCluster(t, s.state)
+		c := newCluster(t, s.ClusterState)
 		var got []string
-		for n, err := range e.Fitting(t.Context(), c, s.preemptor) {
+		for n, err := range e.Fitting(t.Context(), c, s.Preemptor) {
 			if err != nil {
 				t.Fatalf("node %v: %v", n, err)
 			}
@@ -34,11 +36,11 @@ func TestFittingProperty(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("nodes that fit (-want +got):\n%s", diff)
 		}
-		r, err := e.Preempt(t.Context(), c, s.preemptor)
+		r, err := e.Preempt(t.Context(), c, s.Preemptor)
 		if len(got) > 0 && (err != nil || r.Outcome != preemption.OutcomeFits || r.Node.Name != got[0]) {
 			t.Fatalf("Preempt = %+v, %v, while %s fits", r, err, got[0])
 		}
-		for n := range e.Fitting(t.Context(), c, s.preemptor) {
+		for n := range e.Fitting(t.Context(), c, s.Preemptor) {
 			if n.Name != got[0] {
 				t.Fatalf("one that stops early sees %s first, not %s", n.Name, got[0])
 			}
@@ -53,9 +55,9 @@ func TestFitsAfterTerminationProperty(t *testing.T) {
 	t.Parallel()
 	outcomes := map[preemption.Outcome]int{}
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
-		r, err := e.FitsAfterTermination(t.Context(), newCluster(t, s.state), s.preemptor)
+		r, err := e.FitsAfterTermination(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,10 +72,10 @@ func TestFitsAfterTerminationProperty(t *testing.T) {
 				status, known = w.statuses(n)
 				known = known && status.Code == preemption.Unresolvable
 			}
-			if len(without(w.podsOn(n), filtered(w.podsOn(n), stays))) == 0 {
+			if len(naive.Without(w.PodsOn(n), naive.Filtered(w.PodsOn(n), stays))) == 0 {
 				continue // nothing to wait for
 			}
-			if !known && w.fitsTwice(n, filtered(w.podsOn(n), stays)).Fits() {
+			if !known && w.FitsTwice(n, naive.Filtered(w.PodsOn(n), stays)).Fits() {
 				later = append(later, n.Name)
 			}
 		}
@@ -84,7 +86,7 @@ func TestFitsAfterTerminationProperty(t *testing.T) {
 				t.Fatalf("%v on %v, want fits on %s", r.Outcome, r.Node, want[0])
 			}
 		case len(later) > 0:
-			leaving := podNames(filtered(w.podsOn(w.node(later[0])), func(p *preemption.Pod) bool { return !stays(p) }))
+			leaving := podNames(naive.Filtered(w.PodsOn(w.Node(later[0])), func(p *preemption.Pod) bool { return !stays(p) }))
 			got := podNames(r.Waiting)
 			slices.Sort(leaving)
 			slices.Sort(got)

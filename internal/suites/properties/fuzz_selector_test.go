@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/naive"
 )
 
 // FuzzSelector reads a selector and labels from text: no panic, what is valid is
@@ -40,7 +41,7 @@ func FuzzSelector(f *testing.F) {
 		if err := s.Validate(); (err == nil) != valid {
 			t.Errorf("Validate(%+v) = %v, want valid: %v", s, err, valid)
 		}
-		if got, want := s.Matches(set), valid && twinMatches(s, set); got != want {
+		if got, want := s.Matches(set), valid && naive.Matches(s, set); got != want {
 			t.Errorf("Matches(%q) = %v, want %v, for %+v", set, got, want, s)
 		}
 	})

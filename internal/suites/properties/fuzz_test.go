@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -19,11 +20,11 @@ func FuzzPreempt(f *testing.F) {
 		f.Add(noise(seed, 1<<14))
 	}
 	f.Fuzz(rapid.MakeFuzz(func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
-		c := newCluster(t, s.state)
-		x, errExamine := e.Examine(context.Background(), c, s.preemptor)
-		r, errPreempt := e.Preempt(context.Background(), c, s.preemptor)
+		c := newCluster(t, s.ClusterState)
+		x, errExamine := e.Examine(context.Background(), c, s.Preemptor)
+		r, errPreempt := e.Preempt(context.Background(), c, s.Preemptor)
 		if (errExamine == nil) != (errPreempt == nil) {
 			t.Fatalf("Examine: %v, Preempt: %v", errExamine, errPreempt)
 		}

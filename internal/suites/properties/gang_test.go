@@ -8,41 +8,43 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"example.com/preemption/internal/testkit/world"
 	"pgregory.net/rapid"
 )
 
 // drawGang draws a gang of up to four members, alike or not, which the cluster may
 // know.
-func drawGang(t *rapid.T, s *scenario) *preemption.Gang {
-	g := &preemption.Gang{Namespace: "team", Name: "gang", Priority: pick[int32](t, "gang priority", 10, 3, 2, 10)}
-	known := oneIn(t, 4, "members are known")
+func drawGang(t *rapid.T, s *naive.Case) *preemption.Gang {
+	g := &preemption.Gang{Namespace: "team", Name: "gang", Priority: draw.Pick[int32](t, "gang priority", 10, 3, 2, 10)}
+	known := draw.OneIn(t, 4, "members are known")
 	model := drawMember(t, s)
 	for i := range rapid.IntRange(1, 4).Draw(t, "members") {
 		copied := *model
 		m := &copied
-		if oneIn(t, 4, "differs") {
+		if draw.OneIn(t, 4, "differs") {
 			m = drawMember(t, s)
 		}
 		m.Name, m.UID = fmt.Sprint("member-", i), fmt.Sprint("m", i)
-		m.Object = pick(t, "only on", s.state.Nodes...).Name
-		if oneIn(t, 4, "nominated") {
-			m.NominatedNode = pick(t, "nominated node", "n0", "n1", "n2", "lost")
+		m.Object = draw.Pick(t, "only on", s.Nodes...).Name
+		if draw.OneIn(t, 4, "nominated") {
+			m.NominatedNode = draw.Pick(t, "nominated node", "n0", "n1", "n2", "lost")
 		}
 		g.Members = append(g.Members, m)
 		if known {
-			s.state.Pods = append(s.state.Pods, m)
+			s.Pods = append(s.Pods, m)
 		}
 	}
 	g.MinCount = rapid.IntRange(0, len(g.Members)).Draw(t, "minimum")
 	return g
 }
 
-func drawMember(t *rapid.T, s *scenario) *preemption.Pod {
-	m := drawPreemptor(t)
-	m.Namespace, m.NominatedNode, m.Labels = "team", "", drawLabels(t)
-	m.Requests = drawRequests(t, 1, 2, 3, 4)
-	if !oneIn(t, 4, "wants ports") {
+func drawMember(t *rapid.T, s *naive.Case) *preemption.Pod {
+	m := draw.Preemptor(t)
+	m.Namespace, m.NominatedNode, m.Labels = "team", "", draw.Labels(t)
+	m.Requests = draw.Requests(t, 1, 2, 3, 4)
+	if !draw.OneIn(t, 4, "wants ports") {
 		m.HostPorts = nil
 	}
 	return m
@@ -61,29 +63,29 @@ func anywhere(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.S
 }
 
 func drawGangScenario(t *rapid.T) (*preemption.Cluster, *preemption.Gang) {
-	s := drawScenarioOf(t, pick(t, "release", preemption.ReleaseNewest, preemption.Release137, preemption.Release138))
-	if oneIn(t, 3, "much the same") {
+	s := draw.CaseOf(t, draw.Pick(t, "release", preemption.ReleaseNewest, preemption.Release137, preemption.Release138))
+	if draw.OneIn(t, 3, "much the same") {
 		// What differs between nodes is then their budgets, groups and order.
-		for _, n := range s.state.Nodes {
+		for _, n := range s.Nodes {
 			n.Allocatable = preemption.Resources{preemption.CPU: 4, preemption.Memory: 8, preemption.PodCount: 10}
 			n.Taints, n.Unschedulable = nil, false
 		}
-		s.state.CompositePodGroups, s.state.PodGroups = nil, []*preemption.PodGroup{
+		s.CompositePodGroups, s.PodGroups = nil, []*preemption.PodGroup{
 			{Namespace: "team", Name: "g0", Priority: 1, DisruptionMode: preemption.DisruptAll},
 			{Namespace: "team", Name: "g1", Priority: 1, DisruptionMode: preemption.DisruptAll},
 		}
-		for _, p := range s.state.Pods {
-			p.Namespace, p.Priority = "team", pick[int32](t, "mostly one", 1, 1, 1, 2)
+		for _, p := range s.Pods {
+			p.Namespace, p.Priority = "team", draw.Pick[int32](t, "mostly one", 1, 1, 1, 2)
 			p.Requests = preemption.Resources{preemption.CPU: 1, preemption.Memory: 1}
 		}
 	}
 	g := drawGang(t, &s)
-	if oneIn(t, 2, "a node each") {
+	if draw.OneIn(t, 2, "a node each") {
 		for _, m := range g.Members {
 			m.Requests = preemption.Resources{preemption.CPU: 4}
 		}
 	}
-	c, err := preemption.NewCluster(s.state)
+	c, err := preemption.NewCluster(s.ClusterState)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,11 +100,11 @@ func TestPlacers(t *testing.T) {
 		c, g := drawGangScenario(t)
 		e := &preemption.Evaluator{Filters: preemption.DefaultFilters()}
 		for _, f := range []preemption.Filter{preemption.FilterFunc(onlyNamed), preemption.FilterFunc(apart)} {
-			if oneIn(t, 3, "more filters") {
+			if draw.OneIn(t, 3, "more filters") {
 				e.Filters = append(e.Filters, f)
 			}
 		}
-		if oneIn(t, 4, "eligible") {
+		if draw.OneIn(t, 4, "eligible") {
 			e.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 				return v.Pods[0].Labels["app"] != "x"
 			}
@@ -303,7 +305,7 @@ func TestGangsWhateverTheWay(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c, g := drawGangScenario(t)
 		e := &preemption.Evaluator{}
-		if oneIn(t, 2, "own order") {
+		if draw.OneIn(t, 2, "own order") {
 			e.Compare = func(a, b *preemption.Victim) int { return cmp.Compare(a.Priority, b.Priority) }
 		}
 		ask := func(e *preemption.Evaluator, p preemption.Planner) string {
@@ -347,7 +349,7 @@ func places(r *preemption.GangResult) (names []string) {
 // resources pods requested before that are gone.
 func TestGangAfterResourcesComeAndGo(t *testing.T) {
 	t.Parallel()
-	room := preemption.Resources{gpu: 4, preemption.PodCount: 110}
+	room := preemption.Resources{naive.GPU: 4, preemption.PodCount: 110}
 	c, err := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n0", Allocatable: room}, {Name: "n1", Allocatable: room}}})
 	if err != nil {
 		t.Fatal(err)
@@ -362,7 +364,7 @@ func TestGangAfterResourcesComeAndGo(t *testing.T) {
 		}
 	}
 	add := func(name, node string, priority int32, gpus int64) {
-		p := &preemption.Pod{Namespace: "team", Name: name, UID: name, NodeName: node, Priority: priority, Requests: preemption.Resources{gpu: gpus}}
+		p := &preemption.Pod{Namespace: "team", Name: name, UID: name, NodeName: node, Priority: priority, Requests: preemption.Resources{naive.GPU: gpus}}
 		if err := c.AddPod(p); err != nil {
 			t.Fatal(err)
 		}
@@ -372,7 +374,7 @@ func TestGangAfterResourcesComeAndGo(t *testing.T) {
 	add("large", "n1", 1, 4)
 	g := &preemption.Gang{Namespace: "team", Name: "gang", Priority: 10}
 	for i := range 2 {
-		m := &preemption.Pod{Namespace: "team", Name: fmt.Sprint("m", i), UID: fmt.Sprint("m", i), Priority: 10, Requests: preemption.Resources{gpu: 2}}
+		m := &preemption.Pod{Namespace: "team", Name: fmt.Sprint("m", i), UID: fmt.Sprint("m", i), Priority: 10, Requests: preemption.Resources{naive.GPU: 2}}
 		g.Members = append(g.Members, m)
 	}
 

@@ -6,13 +6,15 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
 
 // decide examines the scenario and puts the decision in words.
-func decide(t *rapid.T, e *preemption.Evaluator, s scenario) verdict {
-	x, err := e.Examine(t.Context(), newCluster(t, s.state), s.preemptor)
+func decide(t *rapid.T, e *preemption.Evaluator, s naive.Case) verdict {
+	x, err := e.Examine(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
 	if err != nil {
 		return verdict{Outcome: "error", Reason: err.Error()}
 	}
@@ -23,7 +25,7 @@ func decide(t *rapid.T, e *preemption.Evaluator, s scenario) verdict {
 func TestWorkersProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, _ := drawEvaluator(t, s)
 		e.Parallelism = 1
 		alone := decide(t, e, s)
@@ -38,14 +40,14 @@ func TestWorkersProperty(t *testing.T) {
 func TestIrrelevantNodeProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		s.preemptor.Tolerations = filtered(s.preemptor.Tolerations, func(x preemption.Toleration) bool { return x.Key != "" })
+		s := draw.Case(t)
+		s.Preemptor.Tolerations = naive.Filtered(s.Preemptor.Tolerations, func(x preemption.Toleration) bool { return x.Key != "" })
 		e := &preemption.Evaluator{}
 		want := decide(t, e, s)
-		s.state.Nodes = slices.Insert(slices.Clone(s.state.Nodes), rapid.IntRange(0, len(s.state.Nodes)).Draw(t, "at"),
+		s.Nodes = slices.Insert(slices.Clone(s.Nodes), rapid.IntRange(0, len(s.Nodes)).Draw(t, "at"),
 			&preemption.Node{Name: "irrelevant", Taints: []preemption.Taint{{Key: "nobody tolerates this", Value: "z", Effect: preemption.NoExecute}}})
 		x := decide(t, e, s)
-		x.Statuses = filtered(x.Statuses, func(s string) bool {
+		x.Statuses = naive.Filtered(x.Statuses, func(s string) bool {
 			return !strings.HasPrefix(s, "irrelevant TaintToleration UnschedulableAndUnresolvable: node(s) had untolerated taint")
 		})
 		if want.Outcome == "error" && x.Outcome == "error" {
@@ -62,8 +64,8 @@ func TestIrrelevantNodeProperty(t *testing.T) {
 func TestShuffledPodsProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		for _, p := range s.state.Pods {
+		s := draw.Case(t)
+		for _, p := range s.Pods {
 			if p.UID == "" {
 				p.UID = p.String()
 			}
@@ -75,12 +77,12 @@ func TestShuffledPodsProperty(t *testing.T) {
 		}
 		e := &preemption.Evaluator{}
 		want := normal(decide(t, e, s))
-		s.state.Pods = rapid.Permutation(s.state.Pods).Draw(t, "pods")
-		if len(s.state.PodGroups) > 0 {
-			s.state.PodGroups = rapid.Permutation(s.state.PodGroups).Draw(t, "groups")
+		s.Pods = rapid.Permutation(s.Pods).Draw(t, "pods")
+		if len(s.PodGroups) > 0 {
+			s.PodGroups = rapid.Permutation(s.PodGroups).Draw(t, "groups")
 		}
-		if len(s.state.CompositePodGroups) > 0 {
-			s.state.CompositePodGroups = rapid.Permutation(s.state.CompositePodGroups).Draw(t, "composites")
+		if len(s.CompositePodGroups) > 0 {
+			s.CompositePodGroups = rapid.Permutation(s.CompositePodGroups).Draw(t, "composites")
 		}
 		if diff := cmp.Diff(want, normal(decide(t, e, s))); diff != "" {
 			t.Fatalf("with pods in another order (-before +after):\n%s", diff)
@@ -93,15 +95,15 @@ func TestShuffledPodsProperty(t *testing.T) {
 func TestRenamedProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		for _, p := range s.state.Pods { // where a UID is missing the name decides
+		s := draw.Case(t)
+		for _, p := range s.Pods { // where a UID is missing the name decides
 			if p.UID == "" {
 				p.UID = p.String()
 			}
 		}
 		want := decideByIndex(t, s)
 		rename := map[string]string{}
-		for i, n := range s.state.Nodes {
+		for i, n := range s.Nodes {
 			other := string(rune('z'-i)) + n.Name
 			rename[n.Name], n.Name = other, other
 		}
@@ -111,18 +113,18 @@ func TestRenamedProperty(t *testing.T) {
 			}
 			return name
 		}
-		for _, p := range append(slices.Clone(s.state.Pods), s.preemptor) {
+		for _, p := range append(slices.Clone(s.Pods), s.Preemptor) {
 			if p.NodeName = to(p.NodeName); p.NodeName == "" {
 				p.NominatedNode = to(p.NominatedNode)
 			}
 		}
-		for i, p := range s.state.Pods {
-			if p == s.preemptor {
+		for i, p := range s.Pods {
+			if p == s.Preemptor {
 				continue
 			}
 			was := p.Name
 			p.Name = string(rune('z'-i)) + was
-			for _, b := range s.state.DisruptionBudgets {
+			for _, b := range s.DisruptionBudgets {
 				for k := range b.Disrupted {
 					if b.Disrupted[k] == was {
 						b.Disrupted[k] = p.Name
@@ -137,20 +139,20 @@ func TestRenamedProperty(t *testing.T) {
 }
 
 // decideByIndex names what was decided by places in the lists.
-func decideByIndex(t *rapid.T, s scenario) (decision struct {
+func decideByIndex(t *rapid.T, s naive.Case) (decision struct {
 	Outcome  string
 	Node     int
 	Victims  []int
 	Statuses []string
 }) {
-	x, err := (&preemption.Evaluator{}).Examine(t.Context(), newCluster(t, s.state), s.preemptor)
+	x, err := (&preemption.Evaluator{}).Examine(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
 	if err != nil {
 		t.Fatal(err)
 	}
 	decision.Outcome = x.Outcome.String()
-	decision.Node = slices.Index(s.state.Nodes, x.Node)
+	decision.Node = slices.Index(s.Nodes, x.Node)
 	for _, p := range (&preemption.Candidate{Victims: x.Victims}).Pods() {
-		decision.Victims = append(decision.Victims, slices.Index(s.state.Pods, p))
+		decision.Victims = append(decision.Victims, slices.Index(s.Pods, p))
 	}
 	for i := range x.Nodes {
 		decision.Statuses = append(decision.Statuses, x.Nodes[i].Status.String())

@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
 	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/naive"
 	"example.com/preemption/preemptiontest"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
@@ -22,16 +24,16 @@ type twinPolicy struct {
 // selectByPolicy is selectVictims by the definitions of the policies: all sets are
 // tried for the best one.
 func (w twin) selectByPolicy(n *preemption.Node) (status preemption.Status, victims []*preemption.Victim, violations int) {
-	all := mostImportantFirst(filtered(w.victimsOn(n), w.mayEvict))
+	all := naive.MostImportantFirst(naive.Filtered(w.VictimsOn(n), w.mayEvict))
 	if len(all) == 0 {
 		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{preemption.ReasonNoVictims}}, nil, 0
 	}
 	fits := func(gone []*preemption.Victim) preemption.Status {
-		left := w.podsOn(n)
+		left := w.PodsOn(n)
 		for _, v := range gone {
-			left = without(left, v.Pods)
+			left = naive.Without(left, v.Pods)
 		}
-		return w.fitsTwice(n, left)
+		return w.FitsTwice(n, left)
 	}
 	free, guards := w.protect(all)
 	found := false
@@ -43,7 +45,7 @@ func (w twin) selectByPolicy(n *preemption.Node) (status preemption.Status, vict
 		if found = fits(free).Fits(); found {
 			gone := free
 			for _, v := range free {
-				if others := filtered(gone, func(o *preemption.Victim) bool { return o != v }); fits(others).Fits() {
+				if others := naive.Filtered(gone, func(o *preemption.Victim) bool { return o != v }); fits(others).Fits() {
 					gone = others
 				}
 			}
@@ -73,8 +75,8 @@ func (w twin) exactly(victims []*preemption.Victim) (count int) {
 	used := map[*preemption.PodDisruptionBudget]int64{}
 	for _, v := range victims {
 		for _, p := range v.Pods {
-			over := filtered(w.DisruptionBudgets, func(b *preemption.PodDisruptionBudget) bool {
-				if !w.covers(b, p) || slices.Contains(b.Disrupted, p.Name) {
+			over := naive.Filtered(w.DisruptionBudgets, func(b *preemption.PodDisruptionBudget) bool {
+				if !w.Covers(b, p) || slices.Contains(b.Disrupted, p.Name) {
 					return false
 				}
 				used[b]++
@@ -106,7 +108,7 @@ func (w twin) protect(all []*preemption.Victim) (free []*preemption.Victim, guar
 			for _, b := range w.DisruptionBudgets {
 				alone := w
 				alone.DisruptionBudgets = []*preemption.PodDisruptionBudget{b}
-				bears := w.covers(b, p) && !slices.Contains(b.Disrupted, p.Name)
+				bears := w.Covers(b, p) && !slices.Contains(b.Disrupted, p.Name)
 				if bears && alone.exactly(with) > 0 && alone.overdrawnAt(p, all[i], free) {
 					refused[all[i]] = append(refused[all[i]], b)
 				}
@@ -188,22 +190,22 @@ func drawTwinPolicy(t *rapid.T, e *preemption.Evaluator) *twinPolicy {
 func TestPolicyProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
 		w.policy = drawTwinPolicy(t, e)
 		checkPolicy(t, s, e, w)
 	})
 }
 
-func checkPolicy(t *rapid.T, s scenario, e *preemption.Evaluator, w twin) {
+func checkPolicy(t *rapid.T, s naive.Case, e *preemption.Evaluator, w twin) {
 	for _, n := range w.Nodes {
-		if w.policy.best && len(filtered(w.victimsOn(n), w.mayEvict)) > 9 {
+		if w.policy.best && len(naive.Filtered(w.VictimsOn(n), w.mayEvict)) > 9 {
 			t.Skip("too many sets")
 		}
 	}
 	want := w.decide()
-	c := newCluster(t, s.state)
-	x, err := e.Examine(context.Background(), c, s.preemptor)
+	c := newCluster(t, s.ClusterState)
+	x, err := e.Examine(context.Background(), c, s.Preemptor)
 	if want.Outcome == "unhelpful" && len(want.Failed) > 0 {
 		if err == nil {
 			t.Fatalf("Examine = %v, want the errors of nodes %v", x.Outcome, want.Failed)
@@ -222,7 +224,7 @@ func checkPolicy(t *rapid.T, s scenario, e *preemption.Evaluator, w twin) {
 	if x.Exact != (w.policy.best && decided) {
 		t.Fatalf("Exact = %v", x.Exact)
 	}
-	r, err := e.Preempt(context.Background(), c, s.preemptor)
+	r, err := e.Preempt(context.Background(), c, s.Preemptor)
 	if err != nil {
 		t.Fatalf("Preempt: %v", err)
 	}
@@ -232,10 +234,10 @@ func checkPolicy(t *rapid.T, s scenario, e *preemption.Evaluator, w twin) {
 	checkResult(t, c, s, e, r)
 }
 
-func checkResult(t rapid.TB, c *preemption.Cluster, s scenario, e *preemption.Evaluator, r *preemption.Result) {
+func checkResult(t rapid.TB, c *preemption.Cluster, s naive.Case, e *preemption.Evaluator, r *preemption.Result) {
 	t.Helper()
-	err := preemptiontest.CheckResult(c, s.state.DisruptionBudgets, s.preemptor, r, preemptiontest.Settings{
-		Evaluator: *e, Release: s.state.Release, Groups: preemption.NewGroups(s.state.PodGroups, s.state.CompositePodGroups),
+	err := preemptiontest.CheckResult(c, s.DisruptionBudgets, s.Preemptor, r, preemptiontest.Settings{
+		Evaluator: *e, Release: s.Release, Groups: preemption.NewGroups(s.PodGroups, s.CompositePodGroups),
 		Most: 6,
 	})
 	if err != nil {
@@ -249,10 +251,10 @@ func checkResult(t rapid.TB, c *preemption.Cluster, s scenario, e *preemption.Ev
 func TestGangPolicyProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
-		c := newCluster(t, s.state)
-		e := &preemption.Evaluator{Budgets: pick(t, "budgets", preemption.BudgetsExact, preemption.BudgetsRespected)}
-		g := gangOf(s.preemptor, rapid.IntRange(1, 3).Draw(t, "members"))
+		s := draw.CaseOf(t, draw.Pick(t, "release", preemption.Release138, preemption.Release137))
+		c := newCluster(t, s.ClusterState)
+		e := &preemption.Evaluator{Budgets: draw.Pick(t, "budgets", preemption.BudgetsExact, preemption.BudgetsRespected)}
+		g := gangOf(s.Preemptor, rapid.IntRange(1, 3).Draw(t, "members"))
 		var planner preemption.Planner = preemption.GivenPlacement{}
 		if rapid.Bool().Draw(t, "best placement") {
 			planner = preemption.BestPlacement{}
@@ -261,11 +263,11 @@ func TestGangPolicyProperty(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		victims := mostImportantFirst(r.Victims)
+		victims := naive.MostImportantFirst(r.Victims)
 		if _, best := planner.(preemption.BestPlacement); best || e.Budgets == preemption.BudgetsRespected {
 			victims = fixture.Running(victims) // to the searches, waiting costs nothing
 		}
-		count := twin{ClusterState: s.state, preemptor: s.preemptor}.exactly(victims)
+		count := twin{Case: s}.exactly(victims)
 		if r.Violations != count || count > 0 && e.Budgets == preemption.BudgetsRespected {
 			t.Fatalf("%v: %d violations, want %d", r.Victims, r.Violations, count)
 		}
@@ -290,18 +292,18 @@ func gangOf(p *preemption.Pod, members int) *preemption.Gang {
 func TestBestIsBestPlacementOfOne(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenarioOf(t, pick(t, "release", preemption.Release138, preemption.Release137))
-		s.state.PodGroups, s.state.CompositePodGroups = nil, nil
-		for _, p := range s.state.Pods {
+		s := draw.CaseOf(t, draw.Pick(t, "release", preemption.Release138, preemption.Release137))
+		s.PodGroups, s.CompositePodGroups = nil, nil
+		for _, p := range s.Pods {
 			p.Group, p.Termination = "", preemption.NotTerminating // only to a gang does waiting cost nothing
 		}
-		c := newCluster(t, s.state)
+		c := newCluster(t, s.ClusterState)
 		e := &preemption.Evaluator{Victims: preemption.VictimsBest, Budgets: preemption.BudgetsExact}
-		one, err := e.Preempt(context.Background(), c, s.preemptor)
+		one, err := e.Preempt(context.Background(), c, s.Preemptor)
 		if err != nil {
 			t.Fatal(err)
 		}
-		gang, err := e.PreemptGroup(context.Background(), c, gangOf(s.preemptor, 1), preemption.BestPlacement{})
+		gang, err := e.PreemptGroup(context.Background(), c, gangOf(s.Preemptor, 1), preemption.BestPlacement{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -324,16 +326,16 @@ func TestBestIsBestPlacementOfOne(t *testing.T) {
 func TestBestIsNoWorseThanReprieve(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		c := newCluster(t, s.state)
+		s := draw.Case(t)
+		c := newCluster(t, s.ClusterState)
 		e, _ := drawEvaluator(t, s)
 		e.Sampling = nil
 		drawTwinPolicy(t, e)
 		e.Victims = preemption.VictimsBest
 		reprieve := *e
 		reprieve.Victims = preemption.VictimsReprieve
-		x, err := e.Examine(context.Background(), c, s.preemptor)
-		y, err2 := reprieve.Examine(context.Background(), c, s.preemptor)
+		x, err := e.Examine(context.Background(), c, s.Preemptor)
+		y, err2 := reprieve.Examine(context.Background(), c, s.Preemptor)
 		if err != nil || err2 != nil {
 			return
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -46,18 +47,18 @@ func naiveCount(s preemption.Sampling, nodes int) int {
 func TestSamplingSequentialProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		at := rapid.SampledFrom([]int{0, 1, 2, 3, 4, 7, -1, -3, math.MinInt, math.MaxInt}).Draw(t, "offset")
 		var asked []int
 		sampling := &preemption.Sampling{Min: rapid.IntRange(1, 3).Draw(t, "min"), Offset: func(n int) int { asked = append(asked, n); return at }}
 		e := &preemption.Evaluator{Sampling: sampling, Parallelism: rapid.IntRange(1, 8).Draw(t, "workers")}
-		c := newCluster(t, s.state)
-		x, err := e.Examine(t.Context(), c, s.preemptor)
+		c := newCluster(t, s.ClusterState)
+		x, err := e.Examine(t.Context(), c, s.Preemptor)
 		if err != nil {
 			return
 		}
 		// The twin takes offsets in range only.
-		w := twin{ClusterState: s.state, preemptor: s.preemptor, sampling: &preemption.Sampling{Min: sampling.Min, Offset: func(n int) int {
+		w := twin{Case: s, sampling: &preemption.Sampling{Min: sampling.Min, Offset: func(n int) int {
 			return int(new(big.Int).Mod(big.NewInt(int64(at)), big.NewInt(int64(n))).Int64())
 		}}}
 		want := w.decide()

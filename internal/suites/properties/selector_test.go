@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"pgregory.net/rapid"
 )
 
@@ -54,15 +56,15 @@ func TestLabelSyntaxProperty(t *testing.T) {
 func TestSelectorProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawSelector(t)
+		s := draw.Selector(t)
 		valid := true
 		if s != nil {
 			for range rapid.IntRange(0, 2).Draw(t, "more") {
-				r := drawRequirement(t)
-				if oneIn(t, 6, "without values") {
+				r := draw.Requirement(t)
+				if draw.OneIn(t, 6, "without values") {
 					r.Values = nil
 				}
-				if oneIn(t, 8, "with values") {
+				if draw.OneIn(t, 8, "with values") {
 					r.Values = []string{"x"}
 				}
 				s.MatchExpressions = append(s.MatchExpressions, r)
@@ -72,11 +74,11 @@ func TestSelectorProperty(t *testing.T) {
 				valid = valid && r.Operator != "Like" && takesValues == (len(r.Values) > 0)
 			}
 		}
-		labels := drawLabels(t)
+		labels := draw.Labels(t)
 		if err := s.Validate(); (err == nil) != valid {
 			t.Fatalf("Validate(%+v) = %v, want valid: %v", s, err, valid)
 		}
-		if want := s != nil && valid && twinMatches(s, labels); s.Matches(labels) != want {
+		if want := s != nil && valid && naive.Matches(s, labels); s.Matches(labels) != want {
 			t.Fatalf("Matches(%v) = %v, want %v, for %+v", labels, !want, want, s)
 		}
 	})

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -15,25 +17,25 @@ import (
 func TestUnmodifiedProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
+		s := draw.Case(t)
 		e, _ := drawEvaluator(t, s)
 		before := deepCopy(s)
 		check := func(when string) {
-			if diff := cmp.Diff(before, s, cmp.AllowUnexported(scenario{})); diff != "" {
+			if diff := cmp.Diff(before, s, cmp.AllowUnexported(naive.Case{})); diff != "" {
 				t.Fatalf("%s modifies its input (-before +after):\n%s", when, diff)
 			}
 		}
-		c := newCluster(t, s.state)
+		c := newCluster(t, s.ClusterState)
 		check("NewCluster")
-		if _, err := e.Preempt(t.Context(), c, s.preemptor); err == nil {
+		if _, err := e.Preempt(t.Context(), c, s.Preemptor); err == nil {
 			check("Preempt")
 		}
-		if x, err := e.Examine(t.Context(), c, s.preemptor); err == nil {
+		if x, err := e.Examine(t.Context(), c, s.Preemptor); err == nil {
 			x.Explain()
 			x.Message()
 			check("Examine")
 		}
-		for _, p := range s.state.Pods {
+		for _, p := range s.Pods {
 			if p.NodeName == "" {
 				if err := c.Nominate(p, "n0"); err != nil {
 					t.Fatal(err)
@@ -41,24 +43,24 @@ func TestUnmodifiedProperty(t *testing.T) {
 			}
 		}
 		check("Nominate")
-		for _, p := range s.state.Pods {
+		for _, p := range s.Pods {
 			moved := *p
 			moved.NodeName = "n0"
 			if err := c.UpdatePod(&moved); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for _, n := range s.state.Nodes[1:] {
+		for _, n := range s.Nodes[1:] {
 			if err := c.RemoveNode(n.Name); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for _, b := range s.state.DisruptionBudgets {
+		for _, b := range s.DisruptionBudgets {
 			if err := c.RemoveBudget(b.Namespace, b.Name); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for _, p := range s.state.Pods {
+		for _, p := range s.Pods {
 			if err := c.RemovePod(p.Namespace, p.Name); err != nil {
 				t.Fatal(err)
 			}
@@ -72,9 +74,9 @@ func TestUnmodifiedProperty(t *testing.T) {
 func TestResultOutlivesUpdatesProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		c := newCluster(t, s.state)
-		x, err := (&preemption.Evaluator{}).Examine(t.Context(), c, s.preemptor)
+		s := draw.Case(t)
+		c := newCluster(t, s.ClusterState)
+		x, err := (&preemption.Evaluator{}).Examine(t.Context(), c, s.Preemptor)
 		if err != nil {
 			return
 		}
@@ -98,7 +100,7 @@ func TestResultOutlivesUpdatesProperty(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for _, n := range s.state.Nodes {
+		for _, n := range s.Nodes {
 			other := *n
 			other.Labels = map[string]string{"updated": "yes"}
 			if err := c.UpdateNode(&other); err != nil {
@@ -112,7 +114,7 @@ func TestResultOutlivesUpdatesProperty(t *testing.T) {
 }
 
 // deepCopy copies the scenario and all that it points to.
-func deepCopy(s scenario) scenario {
+func deepCopy(s naive.Case) naive.Case {
 	pods := map[*preemption.Pod]*preemption.Pod{}
 	pod := func(p *preemption.Pod) *preemption.Pod {
 		if pods[p] == nil {
@@ -123,16 +125,16 @@ func deepCopy(s scenario) scenario {
 		}
 		return pods[p]
 	}
-	out := scenario{state: preemption.ClusterState{Release: s.state.Release}, preemptor: pod(s.preemptor)}
-	out.state.Pods = mapped(s.state.Pods, pod)
-	out.state.Nodes = mapped(s.state.Nodes, func(n *preemption.Node) *preemption.Node {
+	out := naive.Case{ClusterState: preemption.ClusterState{Release: s.Release}, Preemptor: pod(s.Preemptor)}
+	out.Pods = mapped(s.Pods, pod)
+	out.Nodes = mapped(s.Nodes, func(n *preemption.Node) *preemption.Node {
 		c := *n
 		c.Labels, c.Allocatable, c.Taints = maps.Clone(n.Labels), maps.Clone(n.Allocatable), slices.Clone(n.Taints)
 		return &c
 	})
-	out.state.PodGroups = mapped(s.state.PodGroups, func(g *preemption.PodGroup) *preemption.PodGroup { c := *g; return &c })
-	out.state.CompositePodGroups = mapped(s.state.CompositePodGroups, func(g *preemption.CompositePodGroup) *preemption.CompositePodGroup { c := *g; return &c })
-	out.state.DisruptionBudgets = mapped(s.state.DisruptionBudgets, func(b *preemption.PodDisruptionBudget) *preemption.PodDisruptionBudget {
+	out.PodGroups = mapped(s.PodGroups, func(g *preemption.PodGroup) *preemption.PodGroup { c := *g; return &c })
+	out.CompositePodGroups = mapped(s.CompositePodGroups, func(g *preemption.CompositePodGroup) *preemption.CompositePodGroup { c := *g; return &c })
+	out.DisruptionBudgets = mapped(s.DisruptionBudgets, func(b *preemption.PodDisruptionBudget) *preemption.PodDisruptionBudget {
 		c := *b
 		c.Disrupted = slices.Clone(b.Disrupted)
 		if b.Selector != nil {

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
@@ -21,10 +23,10 @@ import (
 func TestUpdatesProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		s := drawScenario(t)
-		m := &ledgerOfUpdates{cluster: newCluster(t, s.state), state: s.state, preemptors: []*preemption.Pod{s.preemptor, drawPreemptor(t)}}
-		m.state.Pods = slices.Clone(s.state.Pods)
-		if oneIn(t, 6, "zero value") {
+		s := draw.Case(t)
+		m := &ledgerOfUpdates{cluster: newCluster(t, s.ClusterState), state: s.ClusterState, preemptors: []*preemption.Pod{s.Preemptor, draw.Preemptor(t)}}
+		m.state.Pods = slices.Clone(s.Pods)
+		if draw.OneIn(t, 6, "zero value") {
 			m.cluster, m.state = &preemption.Cluster{}, preemption.ClusterState{}
 		}
 		actions := m.updates()
@@ -179,12 +181,12 @@ func (m *ledgerOfUpdates) try(t *rapid.T, update func() error, wrong string, cha
 }
 
 func (m *ledgerOfUpdates) drawNode(t *rapid.T) *preemption.Node {
-	n := drawNode(t, pick(t, "node", "n0", "n1", "n2", "n3", "n4", "n5"))
-	switch pick(t, "flaw", "", "", "", "", "name", "negative") {
+	n := draw.Node(t, draw.Pick(t, "node", "n0", "n1", "n2", "n3", "n4", "n5"))
+	switch draw.Pick(t, "flaw", "", "", "", "", "name", "negative") {
 	case "name":
 		n.Name = ""
 	case "negative":
-		n.Allocatable[gpu] = -1
+		n.Allocatable[naive.GPU] = -1
 	}
 	return n
 }
@@ -218,7 +220,7 @@ func (m *ledgerOfUpdates) updateNode(t *rapid.T) {
 }
 
 func (m *ledgerOfUpdates) removeNode(t *rapid.T) {
-	name := pick(t, "node", "n0", "n1", "n2", "n3", "n4", "n5")
+	name := draw.Pick(t, "node", "n0", "n1", "n2", "n3", "n4", "n5")
 	i := m.nodeIndex(name)
 	m.try(t, func() error { return m.cluster.RemoveNode(name) }, unless(i >= 0, "no such node"), func() {
 		m.state.Nodes = slices.Delete(m.state.Nodes, i, i+1) // leaves bound pods without a node
@@ -228,8 +230,8 @@ func (m *ledgerOfUpdates) removeNode(t *rapid.T) {
 // drawPod draws a pod of a name that may be taken, on a node that may not exist.
 func (m *ledgerOfUpdates) drawPod(t *rapid.T) *preemption.Pod {
 	nodes := append(slices.Clone(m.state.Nodes), &preemption.Node{Name: "lost"})
-	p := drawPod(t, fmt.Sprintf("p%d", rapid.IntRange(0, 9).Draw(t, "name")), nodes)
-	switch pick(t, "flaw", "", "", "", "", "", "", "name", "negative", "big", "big") {
+	p := draw.Pod(t, fmt.Sprintf("p%d", rapid.IntRange(0, 9).Draw(t, "name")), nodes)
+	switch draw.Pick(t, "flaw", "", "", "", "", "", "", "name", "negative", "big", "big") {
 	case "name":
 		p.Name = ""
 	case "negative":
@@ -277,14 +279,14 @@ func (m *ledgerOfUpdates) removePod(t *rapid.T) {
 
 func (m *ledgerOfUpdates) nominate(t *rapid.T) {
 	p := m.drawPod(t)
-	if len(m.state.Pods) > 0 && oneIn(t, 2, "known pod") {
+	if len(m.state.Pods) > 0 && draw.OneIn(t, 2, "known pod") {
 		p = rapid.SampledFrom(m.state.Pods).Draw(t, "pod")
 	}
 	m.nominatePod(t, p)
 }
 
 func (m *ledgerOfUpdates) nominatePod(t *rapid.T, p *preemption.Pod) {
-	node := pick(t, "for node", "n0", "n1", "n2", "lost", "")
+	node := draw.Pick(t, "for node", "n0", "n1", "n2", "lost", "")
 	i := indexOf(m.state.Pods, p.String())
 	wrong := unless(p.Name != "", "no name") + unless(p.NodeName == "", "bound") + unless(i < 0 || m.state.Pods[i].NodeName == "", "bound already")
 	m.try(t, func() error { return m.cluster.Nominate(p, node) }, wrong, func() {
@@ -302,7 +304,7 @@ func (m *ledgerOfUpdates) nominatePod(t *rapid.T, p *preemption.Pod) {
 }
 
 func (m *ledgerOfUpdates) setPodGroup(t *rapid.T) {
-	g := drawPodGroup(t, drawNamespace(t), pick(t, "name", "g0", "g1", ""))
+	g := draw.PodGroup(t, draw.Namespace(t), draw.Pick(t, "name", "g0", "g1", ""))
 	m.try(t, func() error { return m.cluster.SetPodGroup(g) }, unless(g.Name != "", "no name"), func() {
 		if i := m.podGroup(g.Namespace, g.Name); i >= 0 {
 			m.state.PodGroups[i] = g
@@ -317,7 +319,7 @@ func (m *ledgerOfUpdates) podGroup(namespace, name string) int {
 }
 
 func (m *ledgerOfUpdates) removePodGroup(t *rapid.T) {
-	ns, name := drawNamespace(t), pick(t, "name", "g0", "g1")
+	ns, name := draw.Namespace(t), draw.Pick(t, "name", "g0", "g1")
 	i := m.podGroup(ns, name)
 	m.try(t, func() error { return m.cluster.RemovePodGroup(ns, name) }, unless(i >= 0, "no such group"), func() {
 		m.state.PodGroups = slices.Delete(m.state.PodGroups, i, i+1)
@@ -325,7 +327,7 @@ func (m *ledgerOfUpdates) removePodGroup(t *rapid.T) {
 }
 
 func (m *ledgerOfUpdates) setComposite(t *rapid.T) {
-	g := drawComposite(t, drawNamespace(t), pick(t, "name", "c0", "c1", "c2", ""))
+	g := draw.Composite(t, draw.Namespace(t), draw.Pick(t, "name", "c0", "c1", "c2", ""))
 	m.try(t, func() error { return m.cluster.SetCompositePodGroup(g) }, unless(g.Name != "", "no name"), func() {
 		if i := m.composite(g.Namespace, g.Name); i >= 0 {
 			m.state.CompositePodGroups[i] = g
@@ -342,7 +344,7 @@ func (m *ledgerOfUpdates) composite(namespace, name string) int {
 }
 
 func (m *ledgerOfUpdates) removeComposite(t *rapid.T) {
-	ns, name := drawNamespace(t), pick(t, "name", "c0", "c1", "c2")
+	ns, name := draw.Namespace(t), draw.Pick(t, "name", "c0", "c1", "c2")
 	i := m.composite(ns, name)
 	m.try(t, func() error { return m.cluster.RemoveCompositePodGroup(ns, name) }, unless(i >= 0, "no such group"), func() {
 		m.state.CompositePodGroups = slices.Delete(m.state.CompositePodGroups, i, i+1)
@@ -350,7 +352,7 @@ func (m *ledgerOfUpdates) removeComposite(t *rapid.T) {
 }
 
 func (m *ledgerOfUpdates) setBudget(t *rapid.T) {
-	b := drawBudget(t, pick(t, "name", "b0", "b1", "b2", ""))
+	b := draw.Budget(t, draw.Pick(t, "name", "b0", "b1", "b2", ""))
 	i := indexOf(m.state.DisruptionBudgets, b.String())
 	m.try(t, func() error { return m.cluster.SetBudget(b) }, unless(b.Name != "", "no name"), func() {
 		if i >= 0 {
@@ -362,7 +364,7 @@ func (m *ledgerOfUpdates) setBudget(t *rapid.T) {
 }
 
 func (m *ledgerOfUpdates) removeBudget(t *rapid.T) {
-	ns, name := drawNamespace(t), pick(t, "name", "b0", "b1", "b2")
+	ns, name := draw.Namespace(t), draw.Pick(t, "name", "b0", "b1", "b2")
 	i := indexOf(m.state.DisruptionBudgets, ns+"/"+name)
 	m.try(t, func() error { return m.cluster.RemoveBudget(ns, name) }, unless(i >= 0, "no such budget"), func() {
 		m.state.DisruptionBudgets = slices.Delete(m.state.DisruptionBudgets, i, i+1)
@@ -383,8 +385,8 @@ func anyOf[T any](t *rapid.T, list []*T) (int, T) {
 
 func (m *ledgerOfUpdates) touchNode(t *rapid.T) {
 	i, n := anyOf(t, m.state.Nodes)
-	drawn := drawNode(t, n.Name)
-	switch pick(t, "field", "allocatable", "labels", "taints", "cordon") {
+	drawn := draw.Node(t, n.Name)
+	switch draw.Pick(t, "field", "allocatable", "labels", "taints", "cordon") {
 	case "allocatable":
 		n.Allocatable = withOne(t, n.Allocatable, drawn.Allocatable)
 	case "labels":
@@ -401,7 +403,7 @@ func (m *ledgerOfUpdates) touchNode(t *rapid.T) {
 func withOne(t *rapid.T, amounts, drawn preemption.Resources) preemption.Resources {
 	all := maps.Clone(amounts)
 	maps.Copy(all, drawn)
-	name := pick(t, "resource", slices.Sorted(maps.Keys(all))...)
+	name := draw.Pick(t, "resource", slices.Sorted(maps.Keys(all))...)
 	amounts = maps.Clone(amounts)
 	if amount, ok := drawn[name]; ok {
 		amounts[name] = amount
@@ -413,8 +415,8 @@ func withOne(t *rapid.T, amounts, drawn preemption.Resources) preemption.Resourc
 
 func (m *ledgerOfUpdates) touchPod(t *rapid.T) {
 	i, p := anyOf(t, m.state.Pods)
-	drawn := drawPod(t, p.Name, append(slices.Clone(m.state.Nodes), &preemption.Node{Name: "lost"}))
-	switch pick(t, "field", "requests", "labels", "priority", "start", "termination", "group", "UID", "ports", "place") {
+	drawn := draw.Pod(t, p.Name, append(slices.Clone(m.state.Nodes), &preemption.Node{Name: "lost"}))
+	switch draw.Pick(t, "field", "requests", "labels", "priority", "start", "termination", "group", "UID", "ports", "place") {
 	case "requests":
 		p.Requests = withOne(t, p.Requests, drawn.Requests)
 	case "labels":
@@ -450,25 +452,25 @@ func (m *ledgerOfUpdates) touchComposite(t *rapid.T) {
 }
 
 func touchGroup(t *rapid.T, priority *int32, mode *preemption.DisruptionMode, parent *string) {
-	switch pick(t, "field", "priority", "mode", "parent") {
+	switch draw.Pick(t, "field", "priority", "mode", "parent") {
 	case "priority":
-		*priority = drawPriority(t)
+		*priority = draw.Priority(t)
 	case "mode":
-		*mode = drawMode(t)
+		*mode = draw.Mode(t)
 	case "parent":
-		*parent = drawParent(t)
+		*parent = draw.Parent(t)
 	}
 }
 
 func (m *ledgerOfUpdates) touchBudget(t *rapid.T) {
 	i, b := anyOf(t, m.state.DisruptionBudgets)
-	drawn := drawBudget(t, b.Name)
-	switch pick(t, "field", "allowed", "allowed", "disrupted", "selector") {
+	drawn := draw.Budget(t, b.Name)
+	switch draw.Pick(t, "field", "allowed", "allowed", "disrupted", "selector") {
 	case "allowed": // as the disruption controller does all the time
 		b.Allowed = drawn.Allowed
 	case "disrupted":
-		b.Disrupted = append(slices.Clone(b.Disrupted), pick(t, "disrupted pod", "p0", "p1", "p2", "p3", "nobody"))
-		b.Disrupted = b.Disrupted[pick(t, "undisrupted", 0, 1):]
+		b.Disrupted = append(slices.Clone(b.Disrupted), draw.Pick(t, "disrupted pod", "p0", "p1", "p2", "p3", "nobody"))
+		b.Disrupted = b.Disrupted[draw.Pick(t, "undisrupted", 0, 1):]
 	case "selector":
 		b.Selector = drawn.Selector
 	}
@@ -485,7 +487,7 @@ func (m *ledgerOfUpdates) nominateAgain(t *rapid.T) {
 // check compares with a cluster built afresh: after each failure, and now and
 // then. Where Nominate has had the last word a copy of the pod says so.
 func (m *ledgerOfUpdates) check(t *rapid.T) {
-	if !m.failed && !oneIn(t, 3, "check") {
+	if !m.failed && !draw.OneIn(t, 3, "check") {
 		return
 	}
 	state := m.state
@@ -549,7 +551,7 @@ func (r tracer) cluster(c *preemption.Cluster, m *ledgerOfUpdates) []string {
 	for _, w := range c.Warnings() {
 		lines = append(lines, w.String())
 	}
-	for _, ns := range namespaces {
+	for _, ns := range draw.Namespaces {
 		for i := range 16 {
 			if p := c.Pod(ns, fmt.Sprintf("p%d", i)); p != nil {
 				lines = append(lines, r.pods([]*preemption.Pod{p}))

@@ -1,0 +1,166 @@
+package preemption_test
+
+import (
+	"cmp"
+	"math/big"
+	"slices"
+	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/draw"
+	"example.com/preemption/internal/testkit/naive"
+	gocmp "github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+)
+
+// The invariants of the four functions. Each runs on 1,000 random cases with a fixed seed:
+//
+//	go test -run Invariant -v .
+//
+// Add -rapid.seed or -rapid.checks for other cases or more of them. The expected values come from the package
+// naive, which counts everything from scratch and shares no code with the library.
+
+func TestInvariantPreemptorFitsOnceTheVictimsAreGone(t *testing.T) {
+	checkSelections(t, func(t *rapid.T, s selection) {
+		if status := s.FitsTwice(s.node, s.podsLeft(s.victims)); !status.Fits() {
+			t.Fatalf("on node %s without %v: %v", s.node.Name, s.victims, status)
+		}
+	})
+}
+
+// This holds for monotone filters, and those of the drawn pods are monotone.
+func TestInvariantNoVictimCouldBeSpared(t *testing.T) {
+	checkSelections(t, func(t *rapid.T, s selection) {
+		for i, v := range s.victims {
+			others := slices.Delete(slices.Clone(s.victims), i, i+1)
+			if s.FitsTwice(s.node, s.podsLeft(others)).Fits() {
+				t.Fatalf("on node %s, %v is evicted although it could stay", s.node.Name, v)
+			}
+		}
+	})
+}
+
+func TestInvariantVictimsHaveALowerPriority(t *testing.T) {
+	checkSelections(t, func(t *rapid.T, s selection) {
+		for _, p := range podsOf(s.victims) {
+			// In 1.37 a pod in a group counts at the group's priority.
+			if _, alone := s.UnitOf(p); alone.Priority >= s.Preemptor.Priority {
+				t.Fatalf("%v of priority %d is evicted for priority %d", p, alone.Priority, s.Preemptor.Priority)
+			}
+		}
+	})
+}
+
+func TestInvariantEligibleHasTheLastWord(t *testing.T) {
+	checkSelections(t, func(t *rapid.T, s selection) {
+		for _, v := range s.victims {
+			refuses := func(n *preemption.Node) bool { return !s.eligible(s.Preemptor, v, n) }
+			if s.eligible != nil && slices.ContainsFunc(v.Nodes, refuses) {
+				t.Fatalf("%v is evicted although Eligible spares it", v)
+			}
+		}
+	})
+}
+
+func TestInvariantAtomicGroupGoesWhole(t *testing.T) {
+	checkSelections(t, func(t *rapid.T, s selection) {
+		evicted := podsOf(s.victims)
+		for _, p := range evicted {
+			group, _ := s.UnitOf(p)
+			for _, other := range naive.Without(s.Pods, evicted) {
+				if same, _ := s.UnitOf(other); group != "" && same == group && other.NodeName != "" {
+					t.Fatalf("%v is evicted, but %v of its atomic group stays", p, other)
+				}
+			}
+		}
+	})
+}
+
+func TestInvariantRespectedPDBIsNeverOverdrawn(t *testing.T) {
+	checkSelections(t, func(t *rapid.T, s selection) {
+		for _, pdb := range s.DisruptionBudgets {
+			if evicted := charged(s.Case, pdb, s.victims); evicted > max(int(pdb.Allowed), 0) {
+				t.Fatalf("%v allows %d evictions, but %v are %d", pdb, pdb.Allowed, s.victims, evicted)
+			}
+		}
+	}, preemption.BudgetsRespected)
+}
+
+func TestInvariantPDBSplitKeepsEveryVictimInOrder(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		c := draw.Case(t)
+		victims := rapid.Permutation(allVictims(c)).Draw(t, "order")
+		violating, rest := c.Release.FilterVictimsWithPDBViolation(victims, c.DisruptionBudgets)
+
+		var want, got split
+		for i, pods := range c.Violations(victims) {
+			want.add(victims[i], pods)
+		}
+		for _, v := range violating {
+			got.add(v.Victim, v.Pods)
+			checkOverdrawn(t, c, victims[:slices.Index(victims, v.Victim)+1], v)
+		}
+		for _, v := range rest {
+			got.add(v, 0)
+		}
+		if diff := gocmp.Diff(want, got); diff != "" {
+			t.Fatalf("the split differs (-want +got):\n%s", diff)
+		}
+	})
+}
+
+func TestInvariantImportanceIsAStrictWeakOrder(t *testing.T) {
+	more := preemption.MoreImportantVictim
+	tied := func(a, b *preemption.Victim) bool { return !more(a, b) && !more(b, a) }
+	rapid.Check(t, func(t *rapid.T) {
+		victims := draw.Victims(t, 3)
+		a, b, c := victims[0], victims[1], victims[2]
+		switch {
+		case more(a, a):
+			t.Fatal("a is more important than itself")
+		case cmp.Compare(preemption.CompareImportance(a, b), 0) != cmp.Compare(0, preemption.CompareImportance(b, a)):
+			t.Fatal("comparing a with b is not the reverse of comparing b with a")
+		case more(a, b) && !more(c, b) && !more(a, c), !more(b, a) && more(b, c) && !more(a, c):
+			t.Fatal("a comes before b and b before c, but a is not more important than c")
+		case tied(a, b) && tied(b, c) && !tied(a, c):
+			t.Fatal("a is tied with b and b with c, but a is not tied with c")
+		case tied(a, b) && a.Pods[0].UID != b.Pods[0].UID:
+			t.Fatal("a and b are tied although their UIDs differ")
+		}
+	})
+}
+
+func TestInvariantNoCandidateBeatsTheChosenOne(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		candidates := draw.Candidates(t)
+		chosen, _ := preemption.PickOneNode(candidates)
+		for i, other := range candidates {
+			order := slices.CompareFunc(naive.Cost(other), naive.Cost(chosen), (*big.Int).Cmp)
+			winsTie := order == 0 && i < slices.Index(candidates, chosen)
+			if order < 0 || winsTie {
+				t.Fatalf("candidate %d costs %v, and the chosen one %v", i, naive.Cost(other), naive.Cost(chosen))
+			}
+		}
+	})
+}
+
+// The loop is that of the README. The cases have groups, custom groups, nominees, every release and every PDB
+// policy, and also pods that fit, wait or may not preempt.
+func TestInvariantLoopGivesTheAnswerOfPreempt(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		c, policy := drawWithCustomGroups(t), draw.Pick(t, "policy", everyPolicy...)
+		cluster := newCluster(t, c.ClusterState)
+		result, err := (&preemption.Evaluator{Budgets: policy}).Preempt(t.Context(), cluster, c.Preemptor)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var want *preemption.Candidate
+		if result.Outcome == preemption.OutcomePreempt {
+			want = &preemption.Candidate{Node: result.Node, Victims: result.Victims, Violations: result.Violations}
+		}
+		got, err := chooseVictims(cluster, c.Preemptor, policy)
+		if diff := gocmp.Diff(want, got); diff != "" || err != nil {
+			t.Fatalf("the outcome is %s, and the error %v (-Preempt +loop):\n%s", result.Outcome, err, diff)
+		}
+	})
+}
