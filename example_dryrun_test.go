@@ -1,0 +1,92 @@
+package preemption_test
+
+import (
+	"fmt"
+	"log"
+	"slices"
+
+	"example.com/preemption"
+)
+
+// A task and a machine are the types of a scheduler that knows nothing of this library.
+type task struct {
+	name     string
+	priority int32
+	gpus     int
+}
+
+type machine struct {
+	name  string
+	gpus  int
+	tasks []*task
+}
+
+func (m *machine) free() int {
+	free := m.gpus
+	for _, t := range m.tasks {
+		free -= t.gpus
+	}
+	return free
+}
+
+// asPod wraps a task. Object carries it through the library, and back to the dry run.
+func asPod(t *task) *preemption.Pod {
+	return &preemption.Pod{Namespace: "lab", Name: t.name, UID: t.name, Priority: t.priority, Object: t}
+}
+
+// caseOf describes a machine to SelectVictimsOnNode. The dry run changes only its own count.
+func caseOf(m *machine, pending *task) preemption.NodeCase {
+	free := m.free()
+	add := func(p *preemption.Pod, _ *preemption.Node) error {
+		free -= p.Object.(*task).gpus
+		return nil
+	}
+	remove := func(p *preemption.Pod, _ *preemption.Node) error {
+		free += p.Object.(*task).gpus
+		return nil
+	}
+	fits := func() (preemption.Status, error) {
+		if free < pending.gpus {
+			return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"too few GPUs"}}, nil
+		}
+		return preemption.Status{}, nil
+	}
+	c := preemption.NodeCase{
+		Preemptor: asPod(pending), Node: &preemption.Node{Name: m.name}, DryRun: preemption.NewDryRun(add, remove, fits),
+	}
+	for _, t := range m.tasks {
+		c.Victims = append(c.Victims, preemption.NewPodVictim(asPod(t), c.Node))
+	}
+	return c
+}
+
+// A scheduler with its own types selects victims without a Cluster. This one stops its victims at once. If
+// yours take time to terminate, follow examples/dryrun, which also has nominations and waits.
+func ExampleNewDryRun() {
+	machines := []*machine{
+		{"a", 8, []*task{{"serve", 500, 4}, {"tune", 100, 2}, {"test", 10, 2}}},
+		{"b", 8, []*task{{"index", 200, 8}}},
+	}
+	pending := &task{"train", 1000, 4}
+	if slices.ContainsFunc(machines, func(m *machine) bool { return m.free() >= pending.gpus }) {
+		fmt.Println("it fits without an eviction")
+		return
+	}
+
+	var candidates []*preemption.Candidate
+	for _, m := range machines {
+		c := caseOf(m, pending)
+		s, err := preemption.SelectVictimsOnNode(c)
+		if err != nil {
+			log.Fatal(err)
+		}
+		if s.Status.Fits() {
+			candidates = append(candidates, &preemption.Candidate{Node: c.Node, Victims: s.Victims, Violations: s.Violations})
+		}
+	}
+	if best, _ := preemption.PickOneNode(candidates); best != nil {
+		fmt.Println("stop", best.Pods(), "on", best.Node.Name)
+	}
+
+	// Output: stop [lab/tune lab/test] on a
+}
