@@ -17,7 +17,14 @@ import (
 
 // TestMain makes the properties repeatable, unless flags say otherwise.
 func TestMain(m *testing.M) {
-	for name, value := range map[string]int{"rapid.checks": size.Of(150, 4000), "rapid.seed": 1} {
+	flag.Parse()
+	checks := size.Of(150, 4000)
+	if testing.Short() {
+		checks *= 5 // rapid then runs a fifth of them, and fewer would miss some kinds of decision
+	}
+	defaults := map[string]int{"rapid.checks": checks, "rapid.seed": 1}
+	flag.Visit(func(f *flag.Flag) { delete(defaults, f.Name) })
+	for name, value := range defaults {
 		if err := flag.Set(name, fmt.Sprint(value)); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
