@@ -5,9 +5,8 @@
 // and five batch pods (priority 100, 500m). One more web pod, of 3 CPUs, is
 // pending. It may evict every batch pod, and still no node has room for it.
 //
-// It prints what emptying each node frees against what the pod asks, the message
-// that kube-scheduler would give, and the explanation of the decision. The flags
-// change the question:
+// It prints who is evicted and why, and the message that kube-scheduler would
+// give. The flags change the question:
 //
 //	go run ./examples/fivenodes                          # not helpful: 2500m of 3000m
 //	go run ./examples/fivenodes -priority 10000          # six victims
@@ -39,22 +38,21 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "fivenodes:", err, "(-h lists the flags)")
 		return 2
 	}
-	cluster, examination, err := examine(q)
+	examination, err := examine(q)
 	if err != nil {
 		fmt.Fprintln(stderr, "fivenodes:", err)
 		return 1
 	}
-	io.WriteString(stdout, report(q, cluster, examination))
+	io.WriteString(stdout, report(q, examination))
 	return 0
 }
 
 // examine builds the cluster and asks what preemption does for the pending pod.
-func examine(q question) (*preemption.Cluster, *preemption.Examination, error) {
+func examine(q question) (*preemption.Examination, error) {
 	cluster, err := preemption.NewCluster(q.state())
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	var evaluator preemption.Evaluator // the zero value is kube-scheduler's default policy
-	examination, err := evaluator.Examine(context.Background(), cluster, q.pendingPod())
-	return cluster, examination, err
+	return evaluator.Examine(context.Background(), cluster, q.pendingPod())
 }

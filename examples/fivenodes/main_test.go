@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,7 +42,7 @@ func TestKnownAnswers(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, x, err := examine(q)
+			x, err := examine(q)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -66,7 +67,7 @@ func TestEveryNodeFallsShort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, x, err := examine(q)
+	x, err := examine(q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,6 +96,17 @@ func TestOutput(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			exampletest.Golden(t, name, exampletest.Output(t, run, strings.Fields(args)...))
 		})
+	}
+}
+
+// The README's first command is among these.
+func TestEveryAnswerFitsOnOneScreen(t *testing.T) {
+	for _, args := range []string{"", "-priority 10000", "-priority 10000 -budget", "-cpu 5", "-cpu 5 -release 1.32", "-cpu 1m -budget"} {
+		lines := strings.Split(strings.TrimSuffix(exampletest.Output(t, run, strings.Fields(args)...), "\n"), "\n")
+		tooWide := func(line string) bool { return len(line) > columns }
+		if len(lines) > 23 || slices.ContainsFunc(lines, tooWide) {
+			t.Errorf("%q does not fit on 24 lines of 80 columns, with the prompt:\n%s", args, strings.Join(lines, "\n"))
+		}
 	}
 }
 

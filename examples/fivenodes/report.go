@@ -1,93 +1,116 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"example.com/preemption"
 )
 
-// report is all that the example prints.
-func report(q question, cluster *preemption.Cluster, x *preemption.Examination) string {
-	var b strings.Builder
-	b.WriteString("Five nodes of 4 CPUs are full. Each runs 2 web pods (priority 1000, 750m)\n" +
-		"and 5 batch pods (priority 100, 500m).\n")
-	if q.budget {
-		b.WriteString("A disruption budget over all batch pods allows one disruption.\n")
-	}
-	fmt.Fprintf(&b, "Pending: one more web pod, priority %d, which asks for %dm.\n", q.priority, q.cpu)
-	if q.never {
-		b.WriteString("Its preemptionPolicy is Never.\n")
-	}
+// columns is the width of a small terminal.
+const columns = 80
 
-	fmt.Fprintf(&b, "\n== What emptying each node of pods below priority %d frees ==\n\n", q.priority)
-	room(&b, cluster, x.Preemptor)
-
-	fmt.Fprintf(&b, "\n== What kube-scheduler %s says ==\n\n", x.Release)
+// report is all that the example prints. The nodes are equal, so it explains only one of them.
+func report(q question, x *preemption.Examination) string {
+	paragraphs := []string{situation(q)}
+	switch x.Outcome {
+	case preemption.OutcomeFits:
+		paragraphs = append(paragraphs, wrap("Nobody is evicted: the pod fits on "+x.Node.Name+" as it is."))
+	case preemption.OutcomeIneligible:
+		paragraphs = append(paragraphs, wrap("Nobody is evicted, because the pod may not preempt."))
+	case preemption.OutcomePreempt:
+		paragraphs = append(paragraphs, preemptionOn(x)...)
+	default:
+		paragraphs = append(paragraphs, wrap("Nobody is evicted, because no eviction makes room. "+refusal(x.Nodes[0])))
+	}
 	if message := x.Message(); message != "" {
-		b.WriteString(wrap(message, 76))
-	} else {
-		b.WriteString("nothing: a node takes the pod as it is\n")
+		paragraphs = append(paragraphs, wrap(fmt.Sprintf("kube-scheduler %s says: %s", x.Release, message)))
 	}
-
-	b.WriteString("\n== Why ==\n\n")
-	b.WriteString(x.Explain())
-	if x.DecidedBy == preemption.LatestStart.Name {
-		b.WriteString("\nThe nodes tie but for the age of their victims. The pods started a minute\n" +
-			"apart, node after node, and evicting the youngest loses the least work.\n")
-	}
-
 	if q.first {
-		b.WriteString("\nNext, try -priority 10000, then -priority 10000 -budget; -h lists all flags.\n")
+		paragraphs = append(paragraphs, "Next, try -priority 10000, then -priority 10000 -budget; -h lists all flags.\n")
 	}
+	return strings.Join(paragraphs, "\n")
+}
+
+func situation(q question) string {
+	text := "Five equal nodes of 4 CPUs are full. Each runs 2 web pods (priority 1000, 750m) " +
+		"and 5 batch pods (priority 100, 500m). "
+	if q.budget {
+		text += "A PDB allows one batch pod to be evicted. "
+	}
+	text += fmt.Sprintf("One more web pod is pending. It has priority %d and asks for %dm.", q.priority, q.cpu)
+	if q.never {
+		text += " Its preemptionPolicy is Never."
+	}
+	return wrap(text)
+}
+
+// refusal says why no eviction makes room on a node.
+func refusal(r preemption.NodeReport) string {
+	switch {
+	case len(r.Shortfalls) > 0:
+		short := r.Shortfalls[0]
+		return fmt.Sprintf("Without its %d pods of lower priority, a node has only %dm free of the %dm that the pod needs.",
+			len(r.Removed), short.Allocatable-short.Used, short.Requested)
+	case r.Examined:
+		return "No pod has a lower priority."
+	}
+	return "The pod asks for more than a whole node has."
+}
+
+// preemptionOn says who is evicted, why these pods, and why on this node.
+func preemptionOn(x *preemption.Examination) []string {
+	r := x.Nodes[slices.IndexFunc(x.Nodes, func(r preemption.NodeReport) bool { return r.Node == x.Node })]
+	var names []string
+	for _, p := range x.Delete {
+		names = append(names, p.Name)
+	}
+	return []string{
+		wrap(fmt.Sprintf("Evict from %s: %s.", x.Node.Name, strings.Join(names, ", "))),
+		wrap(fmt.Sprintf("Why these? The node's %d pods of lower priority are removed, and then put back one by one. "+
+			"A pod stays if the pending pod still fits beside it.", len(r.Removed))) + turns(r.Steps),
+		wrap(fmt.Sprintf("Why %s? The nodes are tied until this criterion: %s.", x.Node.Name, cmp.Or(x.DecidedBy, "their order"))),
+	}
+}
+
+// turns is a table of the attempts to put pods back.
+func turns(steps []preemption.Step) string {
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	for _, step := range steps {
+		fmt.Fprintf(w, "  %s\tpriority %d\t%s\n", step.Victim.Pods[0].Name, step.Victim.Priority, fate(step))
+	}
+	w.Flush() // a strings.Builder does not fail
 	return b.String()
 }
 
-// room prints for each node what it would have free without the pods that the
-// pending one may evict, against what that one asks.
-func room(b *strings.Builder, cluster *preemption.Cluster, pending *preemption.Pod) {
-	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "node\twould go\t\tfrees\tasked\n")
-	asks := pending.Requests[preemption.CPU]
-	for _, node := range cluster.Nodes() {
-		pods := cluster.PodsOn(node)
-		free := node.Allocatable[preemption.CPU]
-		lower := 0
-		for _, p := range pods {
-			if p.Priority < pending.Priority {
-				lower++
-			} else {
-				free -= p.Requests[preemption.CPU]
-			}
-		}
-		verdict := "enough"
-		if free < asks {
-			verdict = fmt.Sprintf("%dm short", asks-free)
-		}
-		fmt.Fprintf(w, "%s\t%d of %d pods\t%s\t%dm\t%dm\t%s\n",
-			node.Name, lower, len(pods), bar(free, asks, 24), free, asks, verdict)
+func fate(step preemption.Step) string {
+	guarded := len(step.Budgets) > 0
+	if step.Spared() && guarded {
+		return "stays: the PDB gives it an early turn"
 	}
-	w.Flush() // a strings.Builder does not fail
+	if step.Spared() {
+		return "stays"
+	}
+	short := step.Shortfalls[0]
+	text := fmt.Sprintf("evicted: only %dm would be free", short.Allocatable-short.Used)
+	if guarded {
+		text += "; violates the PDB"
+	}
+	return text
 }
 
-// bar draws which part of the whole there is.
-func bar(part, whole int64, width int) string {
-	filled := width
-	if part < whole {
-		filled = int(part * int64(width) / whole)
-	}
-	return "[" + strings.Repeat("#", filled) + strings.Repeat(".", width-filled) + "]"
-}
-
-// wrap breaks a text into lines of at most width bytes, where words allow.
-func wrap(text string, width int) string {
+// wrap breaks a text into lines that fit the terminal.
+func wrap(text string) string {
 	var b strings.Builder
 	column := 0
 	for _, word := range strings.Fields(text) {
 		switch {
 		case column == 0:
-		case column+1+len(word) > width:
+		case column+1+len(word) > columns:
 			b.WriteByte('\n')
 			column = 0
 		default:
