@@ -6,12 +6,13 @@ import (
 	"example.com/preemption/internal/score"
 )
 
-// A Candidate is a node that can be cleared for the preemptor.
+// A Candidate is a node on which the preemptor fits once some victims are evicted. Make one of each
+// [Selection] whose status fits.
 type Candidate struct {
 	Node *Node
-	// Victims have to go, most important first.
+	// Victims have to be evicted, the most important first.
 	Victims []*Victim
-	// Violations counts the pods among them whose eviction violates a budget.
+	// Violations counts the victims' pods whose eviction violates a PDB.
 	Violations int
 }
 
@@ -24,23 +25,23 @@ func (c *Candidate) Pods() []*Pod {
 	return pods
 }
 
-// An Order compares candidates by one criterion. Compare is negative if a is
-// the better one, zero if the criterion does not tell them apart, and owes the
-// law of a strict weak order.
+// An Order compares candidates by one criterion. Compare is negative if a is the better one, and zero if
+// they are tied. It must be a strict weak order.
 type Order struct {
 	Name    string
 	Compare func(a, b *Candidate) int
 }
 
-// The criteria of kube-scheduler, in its order. They look at pods: at the pods'
-// own priorities, also where a group's effective priority differs. They
-// correspond to the score functions of pickOneNodeForPreemption. A candidate
-// without victims, which only an extender can produce, counts as harmless.
+// The criteria of kube-scheduler, in its order. They read the pods' own priorities, also where a group's
+// priority differs. They correspond to the score functions of pickOneNodeForPreemption. A candidate
+// without victims beats every other, because the preemptor fits there as it is.
 var (
 	// FewestViolations prefers the fewest budget violations.
 	FewestViolations = Order{"fewest budget violations", compareViolations}
-	// LowestHighestPriority prefers the lowest priority of the first listed pod,
-	// which is that of the most important victim.
+	// LowestHighestPriority prefers the lowest priority of the first listed pod, as kube-scheduler
+	// does. That is the highest priority only if the victims are sorted by priority. With a Compare
+	// that goes by age, victims of priorities 1 and 900 can therefore beat a victim of priority 5.
+	// So let a custom Compare compare priorities first, or replace this order with your own.
 	LowestHighestPriority = Order{"lowest top victim priority", compareTop}
 	// LowestPrioritySum prefers the smallest sum of (priority + 2^31) over all
 	// pods. The shift makes every term positive, so that more pods never look
@@ -66,15 +67,15 @@ func DefaultOrders() []Order {
 	return []Order{FewestViolations, LowestHighestPriority, LowestPrioritySum, FewestPods, LatestStart}
 }
 
-// PickOneNode returns the best candidate: the best by the first order, among
-// equals the best by the second, and so on, finally the first in input order.
-// decidedBy is the index of the order that told it from the last of its rivals,
-// -1 if none had to: a single candidate, or input order decided. Without orders
-// it takes [DefaultOrders]. It returns nil if there are no candidates.
+// PickOneNode returns the best candidate, or nil if there is none. The first order decides, the second
+// breaks its ties, and so on. If all orders leave a tie, the first of those candidates wins. Without
+// orders it uses [DefaultOrders].
 //
-// The cost is O(candidates) comparisons an order. It corresponds to
-// pickOneNodeForPreemption of kube-scheduler, which leaves the last tie to map
-// order.
+// decidedBy is the index of the deciding order. It is -1 if no order decided, because there is at most one
+// candidate or the best ones are tied. Check for that before you use it as an index.
+//
+// It makes O(candidates) comparisons for each order. It corresponds to pickOneNodeForPreemption of
+// kube-scheduler, which leaves the last tie to chance.
 func PickOneNode(candidates []*Candidate, orders ...Order) (best *Candidate, decidedBy int) {
 	best, decidedBy, _ = pickOneNode(context.Background(), candidates, orders)
 	return best, decidedBy

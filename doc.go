@@ -55,25 +55,29 @@
 //     follows a decision over time, use the package simulate.
 //   - To find mistakes in your objects, read [Cluster.Warnings].
 //
-// # The steps of a decision
+// # The four functions
 //
-// A scheduler that has its own nodes and filters can call the steps without a
-// Cluster. The example "Steps" calls them in this order:
+// A custom scheduler can compose the decision itself, from these steps:
 //
-//   - [Release.Victims] groups the pods of a node into units of eviction.
-//   - [MoreImportantVictim] and [CompareImportance] order the units.
+//   - [MoreImportantVictim] orders the victims.
 //   - [FilterVictimsWithPDBViolation] splits them by whether they violate a PDB.
-//   - [SelectVictimsOnNode] removes, tests and reprieves on one node.
-//   - [PickOneNode] chooses among nodes, by any [Order].
+//   - [SelectVictimsOnNode] removes, tests and reprieves on one node, using both.
+//   - [PickOneNode] chooses among the nodes, by any [Order].
+//
+// [Cluster.NodeCase] gathers what SelectVictimsOnNode needs, and the example "Loop"
+// is the whole decision. A scheduler with its own nodes and filters needs no
+// Cluster; see the example of [NewDryRun]. These functions know neither queues nor
+// elastic groups.
 //
 // # What you can rely on
 //
 // Nothing here reads a clock, depends on chance, logs, keeps global state
 // or leaves a goroutine behind, and no result depends on map order or on the
 // number of workers. Inputs are never modified. An infeasible node is a status;
-// a failure is an error that names the node, the pod and the step. Bad data never
-// panics. A panic in a caller's function is not recovered, and a nil argument
-// where a value is required panics.
+// a failure is an error that names the node, the pod and the step. Bad data is
+// such an error too, wherever a function returns one. A function without an error
+// result panics on a nil victim, PDB, candidate or view. A nil context or Cluster
+// panics everywhere, and a panic in a caller's function is not recovered.
 //
 // # Units
 //

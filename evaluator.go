@@ -59,7 +59,8 @@ type Evaluator struct {
 	// other set is tried on the node. With tenants and for gangs others are, and it is
 	// also asked about parts of sets. Nil accepts all. See [VictimsPerOwner].
 	Accept func(preemptor *Pod, n *Node, victims []*Victim) Status
-	// Compare replaces [CompareImportance]; see [NodeCase].
+	// Compare replaces [CompareImportance]; see [NodeCase]. If it does not compare priorities first, see
+	// [LowestHighestPriority].
 	Compare func(a, b *Victim) int
 	// Orders replaces [DefaultOrders] in the choice between nodes.
 	Orders []Order

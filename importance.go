@@ -17,7 +17,8 @@ import (
 //  5. the lower UID of the first pod.
 //
 // It is a strict weak order, and total among victims with UIDs. It allocates
-// nothing.
+// nothing. slices.SortFunc with it puts the least important victim first, while
+// [FilterVictimsWithPDBViolation] wants the most important first.
 //
 // It corresponds to MoreImportantVictim of kube-scheduler 1.38; up to 1.37 a
 // missing start was read from the clock and the UID did not count.

@@ -53,8 +53,8 @@ type Selection struct {
 	Exact bool
 }
 
-// ReasonNoVictims is the reason given for a node without pods that the preemptor may
-// evict.
+// ReasonNoVictims is the reason for a node without pods that the preemptor may evict. As in kube-scheduler,
+// [SelectVictimsOnNode] then makes no fit test, so it gives this reason for an empty node with room too.
 const ReasonNoVictims = "No preemption victims found for incoming pod"
 
 func noVictims() Status { return Status{Code: Unresolvable, Reasons: []string{ReasonNoVictims}} }
