@@ -32,7 +32,8 @@ func busyNode() oneNode {
 	}
 }
 
-// The steps put together by hand, without a Cluster or an Evaluator.
+// The victims on one node, without a Cluster. This node has no groups and no nominated pods. The example "Loop"
+// has the whole decision, with the checks that come before it.
 func ExampleSelectVictimsOnNode() {
 	view := busyNode()
 	web := &preemption.Pod{Namespace: "shop", Name: "web", Priority: 1000, Requests: preemption.Resources{preemption.CPU: 1500}}
@@ -240,7 +241,9 @@ func ExamplePickOneNode() {
 		clearing("node-2", 100, 100),
 		clearing("node-3", 100),
 	})
-	fmt.Println(best.Node.Name, "by", preemption.DefaultOrders()[decidedBy].Name)
+	if decidedBy >= 0 { // it is -1 for a single candidate, or for a tie
+		fmt.Println(best.Node.Name, "by", preemption.DefaultOrders()[decidedBy].Name)
+	}
 
 	// Output: node-3 by smallest priority sum
 }
@@ -253,7 +256,9 @@ func ExamplePickOneNode_orders() {
 	candidates := []*preemption.Candidate{clearing("node-2", 100), clearing("node-1", 500)}
 	orders := []preemption.Order{preemption.FewestViolations, cheapest}
 	best, decidedBy := preemption.PickOneNode(candidates, orders...)
-	fmt.Println(best.Node.Name, "by", orders[decidedBy].Name)
+	if decidedBy >= 0 {
+		fmt.Println(best.Node.Name, "by", orders[decidedBy].Name)
+	}
 
 	// Output: node-1 by cheapest node
 }

@@ -56,11 +56,11 @@ func check(err error) {
 	}
 }
 
-// The four steps of a decision, called one by one.
+// The four steps of a decision, called one by one. To copy a whole decision, take the example "Loop".
 func Example_steps() {
 	cluster, web := shop()
 
-	victims := preemption.Victims(cluster.Node("node-a"), cluster, nil)
+	victims := preemption.Victims(cluster.Node("node-a"), cluster, cluster.Groups())
 	sort.Slice(victims, func(i, j int) bool { return preemption.MoreImportantVictim(victims[i], victims[j]) })
 	fmt.Println("by importance:", victims)
 
@@ -72,25 +72,23 @@ func Example_steps() {
 
 	filters, err := preemption.All(preemption.DefaultFilters()...).Prepare(web, cluster)
 	check(err)
-	var candidates []*preemption.Candidate
-	for _, node := range cluster.Nodes() {
-		dryRun, err := filters.Begin(node)
+	selectOn := func(name string) *preemption.Candidate {
+		c, err := cluster.NodeCase(web, cluster.Node(name), filters)
 		check(err)
-		s, err := preemption.SelectVictimsOnNode(preemption.NodeCase{
-			Preemptor: web, Node: node, DryRun: dryRun,
-			Victims: preemption.Victims(node, cluster, nil),
-			Budgets: cluster.DisruptionBudgets(),
-		})
+		s, err := preemption.SelectVictimsOnNode(c)
 		check(err)
-		if s.Status.Fits() {
-			fmt.Println(node.Name, "would lose", s.Victims, "with", s.Violations, "violations")
-			candidates = append(candidates,
-				&preemption.Candidate{Node: node, Victims: s.Victims, Violations: s.Violations})
+		if !s.Status.Fits() {
+			log.Fatal("no eviction makes room on ", name)
 		}
+		fmt.Println(name, "would lose", s.Victims, "with", s.Violations, "violations")
+		return &preemption.Candidate{Node: c.Node, Victims: s.Victims, Violations: s.Violations}
 	}
+	candidates := []*preemption.Candidate{selectOn("node-a"), selectOn("node-b")}
 
 	best, decidedBy := preemption.PickOneNode(candidates)
-	fmt.Println(best.Node.Name, "wins by:", preemption.DefaultOrders()[decidedBy].Name)
+	if decidedBy >= 0 {
+		fmt.Println(best.Node.Name, "wins by:", preemption.DefaultOrders()[decidedBy].Name)
+	}
 
 	// Output:
 	// by importance: [shop/cache shop/report shop/worker-1 shop/worker-2]

@@ -2,25 +2,16 @@ package main
 
 import "example.com/preemption"
 
-// selectByHand finds out what it takes to clear one node, without an Evaluator:
-// for those who build something else from the steps.
+// selectByHand finds the victims on one node without an Evaluator. It is for a pod that is known to need
+// victims: the library's example "Loop" has the checks that come first.
 func selectByHand(cluster *preemption.Cluster, node *preemption.Node, pending *preemption.Pod) (preemption.Selection, error) {
-	filter := preemption.All(filters()...)
-	prepared, err := filter.Prepare(pending, cluster)
+	prepared, err := preemption.All(filters()...).Prepare(pending, cluster)
 	if err != nil {
 		return preemption.Selection{}, err
 	}
-	// Prepare returns nil if no filter is concerned; NodeResources always is.
-	run, err := prepared.Begin(node)
+	c, err := cluster.NodeCase(pending, node, prepared)
 	if err != nil {
 		return preemption.Selection{}, err
 	}
-	groups := preemption.NewGroups([]*preemption.PodGroup{testGroup(true)}, nil)
-	return preemption.SelectVictimsOnNode(preemption.NodeCase{
-		Preemptor: pending,
-		Node:      node,
-		DryRun:    run,
-		Nominated: cluster.NominatedTo(node.Name),
-		Victims:   preemption.Victims(node, cluster, groups),
-	})
+	return preemption.SelectVictimsOnNode(c)
 }

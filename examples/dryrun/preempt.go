@@ -70,7 +70,9 @@ func preempt(pod *preemption.Pod, nodes []node, pdbs []*preemption.PodDisruption
 	return choose(pod, nodes, pdbs)
 }
 
-// choose selects victims on each node, and picks the node where they cost least.
+// choose selects victims on each node, and picks the node where they cost least. Each pod is a victim by
+// itself here. If you have atomic groups, take the victims from [preemption.Victims], and let Add and Remove
+// ignore the pods of other nodes.
 func choose(pod *preemption.Pod, nodes []node, pdbs []*preemption.PodDisruptionBudget) (preemption.Outcome, *preemption.Candidate, error) {
 	var candidates []*preemption.Candidate
 	for _, n := range nodes {
