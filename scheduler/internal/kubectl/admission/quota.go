@@ -28,9 +28,7 @@ func NewQuotas(c *dump.Contents) (Quotas, error) {
 	all, uncounted := Quotas{}, Quotas{}
 	for _, q := range c.ResourceQuotas {
 		q = q.DeepCopy()
-		if q.Spec.Hard != nil {
-			q.Status.Hard = q.Spec.Hard
-		}
+		q.Status.Hard = limitsOf(q)
 		if all[q.Namespace] = append(all[q.Namespace], q); q.Status.Used == nil {
 			uncounted[q.Namespace] = append(uncounted[q.Namespace], q)
 		}
@@ -43,6 +41,13 @@ func NewQuotas(c *dump.Contents) (Quotas, error) {
 		err = errors.Join(err, uncounted.update(claim, quota.Add))
 	}
 	return all, err
+}
+
+func limitsOf(q *v1.ResourceQuota) v1.ResourceList {
+	if q.Spec.Hard != nil {
+		return q.Spec.Hard
+	}
+	return q.Status.Hard
 }
 
 // A Charged object is a pod or a PersistentVolumeClaim.
@@ -85,20 +90,26 @@ func (qs Quotas) update(x Charged, op func(a, b v1.ResourceList) v1.ResourceList
 	return err
 }
 
-// Charge counts a new object, or returns why it is refused.
-func (qs Quotas) Charge(x Charged) (refusal string, err error) {
+// Charge counts a new object, or returns why it is refused. Only the quotas that are in force refuse
+// it, with the limits that they have now. A quota that is created later counts it all the same.
+func (qs Quotas) Charge(x Charged, inForce []*v1.ResourceQuota) (refusal string, err error) {
 	matching, usage, err := qs.match(x)
 	if err != nil {
 		return "", err
 	}
 	for _, q := range matching {
-		if unmet := evaluatorFor(x).Constraints(quota.ResourceNames(q.Status.Hard), x); unmet != nil {
+		current := dump.Find(inForce, q.Namespace, q.Name)
+		if current == nil {
+			continue
+		}
+		hard := limitsOf(current)
+		if unmet := evaluatorFor(x).Constraints(quota.ResourceNames(hard), x); unmet != nil {
 			return fmt.Sprintf("ResourceQuota %s/%s refuses it: %v", q.Namespace, q.Name, unmet), nil
 		}
 		total := quota.Mask(quota.Add(q.Status.Used, usage), quota.ResourceNames(usage))
-		if ok, exceeded := quota.LessThanOrEqual(total, q.Status.Hard); !ok {
+		if ok, exceeded := quota.LessThanOrEqual(total, hard); !ok {
 			name := slices.Min(exceeded)
-			return fmt.Sprintf("it exceeds ResourceQuota %s/%s, which limits %s to %s", q.Namespace, q.Name, name, ptr.To(q.Status.Hard[name])), nil
+			return fmt.Sprintf("it exceeds ResourceQuota %s/%s, which limits %s to %s", q.Namespace, q.Name, name, ptr.To(hard[name])), nil
 		}
 	}
 	return "", qs.update(x, quota.Add)

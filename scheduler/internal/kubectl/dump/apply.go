@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -22,6 +23,7 @@ const (
 	byKubectl    = "kubectl apply"
 	byServerSide = "server-side apply"
 	byHelm       = "Helm"
+	byArgoCD     = "Argo CD" // only for hooks; it applies in one of the first two ways
 )
 
 // AppliedTo returns what an existing workload of the same built-in kind becomes when w is applied
@@ -45,13 +47,19 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 	result := w.becomes(merged, tool)
 	spec := &result.Templates[0].Pod.Spec
 	reduced := withoutDropped(spec, &w.Templates[0].Pod.Spec)
-	switch fields := strings.Join(droppedFields(spec, reduced), ", "); {
+	settings, autoscaled := droppedSettings(result.Object, w.Object), w.autoscaled || scaledByController(old.Object)
+	if autoscaled {
+		settings = slices.DeleteFunc(settings, func(name string) bool { return name == "replicas" })
+	}
+	switch fields := strings.Join(append(settings, droppedFields(spec, reduced)...), ", "); {
 	case recorded || fields == "":
 	case tool == byKubectl:
 		result.Assumption = fmt.Sprintf("%s is assumed to keep these fields, which the manifest lacks: %s; "+
 			"server-side apply may remove them, and a dump with --show-managed-fields tells", w, fields)
 	default:
 		*spec = *reduced
+		resetSettings(merged, w.Object, autoscaled)
+		result = w.becomes(merged, tool)
 		result.Assumption = fmt.Sprintf("%s is assumed to remove these fields from %s, because the manifest lacks "+
 			"them: %s; they stay if somebody else has set them", tool, w, fields)
 	}
@@ -69,7 +77,7 @@ func (w *Workload) becomes(merged metav1.Object, tool string) *Workload {
 // that decides which fields that tool removes. Helm keeps its record in a Secret, which is not read.
 func toolOf(x metav1.Object) (tool string, recorded bool) {
 	switch {
-	case x.GetAnnotations()["meta.helm.sh/release-name"] != "":
+	case managedByHelm(x):
 		return byHelm, false
 	case x.GetAnnotations()[v1.LastAppliedConfigAnnotation] != "": // also for what helm template printed
 		return byKubectl, true
@@ -79,6 +87,11 @@ func toolOf(x metav1.Object) (tool string, recorded bool) {
 		return byHelm, false
 	}
 	return byKubectl, len(x.GetManagedFields()) > 0
+}
+
+// managedByHelm is false once Argo CD has taken a release over, although Helm's annotation stays.
+func managedByHelm(x metav1.Object) bool {
+	return x.GetAnnotations()[releaseAnnotation] != "" && !managedByArgoCD(x)
 }
 
 func managedByArgoCD(x metav1.Object) bool {

@@ -2,32 +2,44 @@ package dump
 
 import (
 	"cmp"
-	"encoding/json"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
+
+const helmHook, argoHook = "helm.sh/hook", "argocd.argoproj.io/hook"
 
 // A hook is what Helm's or Argo CD's annotations say about an object, in lower case and without
 // dashes. It is zero for an ordinary object.
 type hook struct {
 	events, deletion string
 	weight           int
+	name             string
+	byArgoCD         bool // Argo CD runs it, whichever annotations it has
 }
 
-func hookOf(annotations map[string]string) hook {
-	events, deletion, weight := "helm.sh/hook", "helm.sh/hook-delete-policy", "helm.sh/hook-weight"
-	if argo := "argocd.argoproj.io/"; annotations[argo+"hook"] != "" {
-		events, deletion, weight = argo+"hook", argo+"hook-delete-policy", argo+"sync-wave"
+// hookOf reads the annotations that a tool reads. Helm knows only its own, and Argo CD prefers its
+// own. If the tool is unknown, Helm's come first.
+func hookOf(x metav1.Object, tool string) hook {
+	annotations := x.GetAnnotations()
+	events, weight := helmHook, helmHook+"-weight"
+	if annotations[argoHook] != "" && (tool == byArgoCD || tool == "" && annotations[helmHook] == "") {
+		events, weight = argoHook, "argocd.argoproj.io/sync-wave"
+	}
+	if annotations[events] == "" {
+		return hook{}
 	}
 	plain := func(key string) string { return strings.ToLower(strings.ReplaceAll(annotations[key], "-", "")) }
 	n, _ := strconv.Atoi(annotations[weight]) // 0 if there is none
-	return hook{plain(events), plain(deletion), n}
+	return hook{
+		events: plain(events), deletion: plain(events + "-delete-policy"), weight: n,
+		name: cmp.Or(x.GetName(), x.GetGenerateName()), byArgoCD: tool == byArgoCD || events == argoHook,
+	}
 }
 
 // The events of hooks that run before the rest, after it, and at all.
@@ -37,77 +49,89 @@ var (
 	created = regexp.MustCompile(`^$|(install|upgrade|sync)\b`)
 )
 
-// idleHook reports whether an object is a hook that neither an installation nor an upgrade creates.
-func idleHook(p piece) bool {
-	var annotations map[string]string
-	if json.Unmarshal(lookUp(p.json, "metadata.annotations"), &annotations) != nil {
-		return false
+// isCreated is true for an ordinary object too.
+func (h hook) isCreated() bool { return created.MatchString(h.events) }
+
+// replaces reports whether an existing object of the hook's name is deleted first, which is the default.
+func (h hook) replaces() bool {
+	return h.events != "" && (h.deletion == "" || strings.Contains(h.deletion, "beforehookcreation"))
+}
+
+func (h hook) deletedOnSuccess() bool { return strings.Contains(h.deletion, "hooksucceeded") }
+
+// idleHook reports whether an object is a hook that no tool creates for an installation or an upgrade.
+func idleHook(x metav1.Object) bool {
+	return !hookOf(x, byHelm).isCreated() && !hookOf(x, byArgoCD).isCreated()
+}
+
+// A turn is a moment of an installation or an upgrade. Ordinary objects are applied at the zero turn.
+type turn struct {
+	phase, weight int
+	name          string
+}
+
+func (a turn) compare(b turn) int {
+	return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.weight, b.weight), cmp.Compare(a.name, b.name))
+}
+
+// start returns when the hook is created.
+func (h hook) start() turn {
+	switch {
+	case early.MatchString(h.events):
+		return turn{-1, h.weight, h.name}
+	case late.MatchString(h.events):
+		return turn{1, h.weight, h.name}
 	}
-	return !created.MatchString(hookOf(annotations).events)
+	return turn{}
+}
+
+// end returns when hook-succeeded deletes the hook. Helm waits for all hooks of the event, and Argo CD
+// for the whole sync.
+func (h hook) end() turn {
+	if h.start().phase < 0 && !h.byArgoCD {
+		return turn{}
+	}
+	return turn{phase: 1, weight: math.MaxInt}
+}
+
+// convertPodHooks makes Jobs of the hooks that are pods, because only a Job's pods can finish.
+func (m *Manifest) convertPodHooks() {
+	if len(m.Workloads) == 1 && len(m.dependencies) == 0 { // the question is about that pod
+		return
+	}
+	for _, w := range m.Workloads {
+		if h := w.hook; w.Kind == "Pod" && h.events != "" {
+			job := &batchv1.Job{ObjectMeta: w.Templates[0].Pod.ObjectMeta}
+			job.Spec.Template, job.Spec.BackoffLimit = *w.Templates[0].Pod, new(int32)
+			*w = *WorkloadOf("batch/v1", "Job", job)
+			w.Generated, w.hook = true, h
+		}
+	}
 }
 
 // assignStages puts hooks before or after the other workloads, and CronJobs last, by schedule.
 func (m *Manifest) assignStages() {
-	type turn struct {
-		phase, weight int
-		name          string
-	}
-	turns := make([]turn, len(m.Workloads))
-	for i, w := range m.Workloads {
-		h := w.hook
-		if w.Kind == "Pod" && h.events != "" && len(m.Workloads) > 1 { // only a Job's pods can finish
-			job := &batchv1.Job{ObjectMeta: w.Templates[0].Pod.ObjectMeta}
-			job.Spec.Template, job.Spec.BackoffLimit = *w.Templates[0].Pod, new(int32)
-			*w = *WorkloadOf("batch/v1", "Job", job)
-			w.Generated = true
+	start := func(w *Workload) turn {
+		if w.Kind == "CronJob" {
+			return turn{phase: 2, name: w.schedule}
 		}
-		switch {
-		case w.Kind == "CronJob":
-			turns[i] = turn{2, 0, w.schedule}
-		case early.MatchString(h.events):
-			turns[i] = turn{-1, h.weight, w.Name}
-		case late.MatchString(h.events):
-			turns[i] = turn{1, h.weight, w.Name}
-		}
-		w.Finishes, w.Required = w.Kind == "CronJob" || w.Kind == "Job" && h.events != "", turns[i].phase < 0
-		w.Deleted = w.Finishes && strings.Contains(h.deletion, "hooksucceeded")
+		return w.hook.start()
 	}
-	order := slices.Compact(slices.SortedFunc(slices.Values(append(turns, turn{})), func(a, b turn) int {
-		return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.weight, b.weight), cmp.Compare(a.name, b.name))
-	}))
-	for i, w := range m.Workloads {
-		w.Stage = slices.Index(order, turns[i])
-	}
-}
-
-// deleteOldHooks deletes the Jobs and pods of the names of the manifest's hooks, as Helm and
-// Argo CD do before they create them.
-func (m *Manifest) deleteOldHooks(c *Contents) {
+	turns := []turn{{}}
 	for _, w := range m.Workloads {
-		h := w.hook
-		if h.events == "" || w.Generated || w.Kind != "Job" && w.Kind != "Pod" {
-			continue
+		w.Finishes, w.Required = w.Kind == "CronJob" || w.Kind == "Job" && w.hook.events != "", start(w).phase < 0
+		w.Deleted = w.hook.deletedOnSuccess()
+		turns = append(turns, start(w))
+		if w.Deleted && !w.Finishes {
+			turns = append(turns, w.hook.end())
 		}
-		before := len(c.Jobs) + len(c.Cluster.Pods)
-		isOld := func(kind, namespace, name string) bool {
-			return kind == w.Kind && namespace == w.Namespace && name == w.Name
-		}
-		isOwned := func(p *v1.Pod) bool {
-			owner := metav1.GetControllerOfNoCopy(p)
-			return isOld("Pod", p.Namespace, p.Name) || owner != nil && isOld(owner.Kind, p.Namespace, owner.Name)
-		}
-		job, i := Find(c.Jobs, w.Namespace, w.Name), slices.IndexFunc(c.Cluster.Pods, isOwned)
-		if job != nil && i >= 0 {
-			w.Replaced = NewPrecedent(&job.Spec.Template, c.Cluster.Pods[i])
-		}
-		c.Jobs = slices.DeleteFunc(c.Jobs, func(j *batchv1.Job) bool { return isOld("Job", j.Namespace, j.Name) })
-		c.Cluster.Pods = slices.DeleteFunc(c.Cluster.Pods, isOwned)
-		if len(c.Jobs)+len(c.Cluster.Pods) == before {
-			continue
-		}
-		m.replacedHooks.add(w.String())
-		if h.deletion != "" && !strings.Contains(h.deletion, "beforehookcreation") {
-			m.lingeringHooks.add(w.String())
+	}
+	slices.SortFunc(turns, turn.compare)
+	turns = slices.Compact(turns)
+	for _, w := range m.Workloads {
+		w.Stage = slices.Index(turns, start(w))
+		if w.Deleted && !w.Finishes {
+			w.DeletedAt = slices.Index(turns, w.hook.end())
 		}
 	}
 }

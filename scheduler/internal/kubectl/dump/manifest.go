@@ -3,6 +3,7 @@ package dump
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -23,15 +24,19 @@ type Manifest struct {
 	Workloads []*Workload
 	// Claims are its PersistentVolumeClaims, which have yet to be bound.
 	Claims []*v1.PersistentVolumeClaim
+	// Omitted are the cluster's workloads of the same Helm release that the manifest lacks.
+	// [Manifest.ApplyTo] finds them.
+	Omitted []*Workload
 
-	others Contents
+	others       Contents
+	dependencies []dependency
 	// operated has the namespaces in which an operator may create pods for the manifest's custom
 	// resources. The key "" stands for all, since a resource without a namespace may be cluster-wide.
 	operated map[string]bool
 	kinds    map[namespacedKind]bool // of the objects that create no pods
 
 	unsupported, untargeted, idleHooks, replacedHooks, lingeringHooks tally
-	installHooks, upgradeHooks                                        tally // that are left out
+	installHooks, upgradeHooks, deselectedHooks                       tally // that are left out
 }
 
 type namespacedKind struct{ namespace, kind string }
@@ -99,8 +104,9 @@ func (m *Manifest) resolveTemplates() {
 }
 
 func (m *Manifest) add(p piece) error {
-	name := strings.Trim(string(lookUp(p.json, "metadata.name")), `"`)
-	if idleHook(p) {
+	meta := metadataOf(p)
+	name := meta.Name
+	if idleHook(meta) {
 		m.idleHooks.add(p.kind + " " + fullName("", name))
 		return nil
 	}
@@ -110,9 +116,7 @@ func (m *Manifest) add(p piece) error {
 	}
 	if w != nil {
 		// As with kubectl apply, the last of one name wins.
-		m.Workloads = slices.DeleteFunc(m.Workloads, func(x *Workload) bool {
-			return !w.Generated && x.Name == w.Name && x.Kind == w.Kind && x.Namespace == w.Namespace
-		})
+		m.Workloads = slices.DeleteFunc(m.Workloads, func(x *Workload) bool { return !w.Generated && w.isNamedLike(x) })
 		m.Workloads = append(m.Workloads, w)
 		return nil
 	}
@@ -132,7 +136,15 @@ func (m *Manifest) add(p piece) error {
 		namespace = name
 	}
 	m.kinds[namespacedKind{namespace, p.kind}], m.kinds[namespacedKind{"", p.kind}] = true, true
+	m.addDependency(p.kind, namespace, meta)
 	return m.others.add(p)
+}
+
+// metadataOf reads as much as it can. Decoding the whole object reports what is wrong with it.
+func metadataOf(p piece) *metav1.ObjectMeta {
+	var meta metav1.ObjectMeta
+	_ = json.Unmarshal(lookUp(p.json, "metadata"), &meta)
+	return &meta
 }
 
 // Has reports whether the manifest has an object of a kind that creates no pods, in a namespace
@@ -150,6 +162,9 @@ func (m *Manifest) Operates(namespace string) bool {
 // Warnings say what of the manifest was passed over.
 func (m *Manifest) Warnings() []string {
 	list := m.others.Warnings()
+	if len(m.Workloads) == 0 && m.deselectedHooks.n > 0 {
+		list = append(list, "hooks that neither an installation nor an upgrade runs: "+m.deselectedHooks.String())
+	}
 	for _, x := range []struct {
 		tally
 		what string
@@ -160,7 +175,8 @@ func (m *Manifest) Warnings() []string {
 		{m.upgradeHooks, "no workload of the Helm release exists, so this counts as an installation and its " +
 			"upgrade hooks are left out (Argo CD would run them)"},
 		{m.replacedHooks, "hooks that replace their earlier run"},
-		{m.lingeringHooks, "hooks lacking before-hook-creation: Argo CD or Helm fails unless the old run is deleted"},
+		{m.lingeringHooks, "hooks lacking before-hook-creation: Argo CD or Helm fails unless the old run is deleted " +
+			"(Helm 4 first tries to update it)"},
 	} {
 		if x.n > 0 {
 			list = append(list, x.what+": "+x.String())
@@ -177,18 +193,37 @@ func (m *Manifest) Budgets() []*policyv1.PodDisruptionBudget {
 // ApplyTo adds the manifest's objects, other than workloads and claims, to a cluster's, and
 // deletes the earlier runs of its hooks.
 func (m *Manifest) ApplyTo(c *Contents) error {
-	for _, class := range m.others.Cluster.PriorityClasses {
-		if old := Find(c.Cluster.PriorityClasses, "", class.Name); old != nil && old.Value != class.Value {
-			return fmt.Errorf("PriorityClass %s would be refused: its value is %d and cannot be changed to %d; give the new class another name", class.Name, old.Value, class.Value)
-		}
+	a := &application{Manifest: m, before: *c, stored: c.Workloads(), chart: m.Workloads, releases: map[string]release{}}
+	if err := a.checkClasses(); err != nil {
+		return err
 	}
-	for i := range Kinds {
-		Kinds[i].store.apply(c, &m.others)
+	ordinary := &Workload{}
+	*c = *a.contentsWith(func(x metav1.Object) presence { return a.presenceFor(ordinary, x) })
+	// Replacing old hooks deletes from these lists in place, and a.before has to keep them.
+	c.Jobs, c.Cluster.Pods = slices.Clone(c.Jobs), slices.Clone(c.Cluster.Pods)
+	a.selectHooks()
+	m.Omitted = a.omitted()
+	m.replaceOldHooks(c)
+	a.selectClaims(c)
+	m.convertPodHooks()
+	for _, w := range m.Workloads {
+		w.autoscaled = a.before.MinReplicas(w) > 0
+		a.setSurroundings(w)
 	}
-	m.selectHooks(c)
-	m.deleteOldHooks(c)
 	m.addScaled(c)
 	m.assignStages()
+	return nil
+}
+
+// checkClasses refuses a new value for a PriorityClass, unless a hook replaces the class or leaves it alone.
+func (a *application) checkClasses() error {
+	for _, class := range a.others.Cluster.PriorityClasses {
+		old, h := Find(a.before.Cluster.PriorityClasses, "", class.Name), a.hookOf(class)
+		if old != nil && old.Value != class.Value && h.isCreated() && !h.replaces() {
+			return fmt.Errorf("PriorityClass %s would be refused: its value is %d and cannot be changed to %d; "+
+				"give the new class another name", class.Name, old.Value, class.Value)
+		}
+	}
 	return nil
 }
 
@@ -198,6 +233,7 @@ func applied(old, x runtime.Object) runtime.Object {
 	case *v1.Node, *v1.PersistentVolume, *resourcev1.ResourceClaim:
 		return old // what matters of these is set by the cluster
 	case *v1.Namespace:
+		old = old.DeepCopy()
 		for key, value := range x.(*v1.Namespace).Labels {
 			metav1.SetMetaDataLabel(&old.ObjectMeta, key, value)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -16,8 +17,9 @@ import (
 type store struct {
 	read func(*Contents, piece) error
 	set  func(*Contents, []runtime.Object)
-	// apply adds a manifest's objects, replacing those of the same name.
-	apply func(c, manifest *Contents)
+	// apply adds a manifest's objects that are present, replacing those of the same name. It changes
+	// no list or object in place, so copies of the contents stay as they are.
+	apply func(c, manifest *Contents, state func(metav1.Object) presence)
 }
 
 // Set stores the objects that an API server listed. They have the kind's Go type.
@@ -69,14 +71,23 @@ func into[T any, P object[T]](s scope, list func(*Contents) *[]P, prepare ...fun
 			}
 			*list(c) = all
 		},
-		apply: func(c, manifest *Contents) {
+		apply: func(c, manifest *Contents, state func(metav1.Object) presence) {
+			if len(*list(manifest)) == 0 {
+				return
+			}
+			all := slices.Clone(*list(c))
 			for _, x := range *list(manifest) {
-				if old := Find(*list(c), x.GetNamespace(), x.GetName()); old != nil {
-					*old = *applied(old, x).(P)
-				} else {
-					*list(c) = append(*list(c), x)
+				i := slices.Index(all, Find(all, x.GetNamespace(), x.GetName()))
+				switch is := state(x); {
+				case is == present && i < 0:
+					all = append(all, x)
+				case is == present:
+					all[i] = applied(all[i], x).(P)
+				case is == deleted && i >= 0:
+					all = slices.Delete(all, i, i+1)
 				}
 			}
+			*list(c) = all
 		},
 	}
 }

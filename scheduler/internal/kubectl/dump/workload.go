@@ -32,9 +32,16 @@ type Workload struct {
 	// Replaced is a pod of the earlier run of a hook, or nil.
 	Replaced *Precedent
 	// Stage orders a manifest's workloads. A hook or a CronJob Finishes before the next stage, which
-	// begins without it unless it is Required. Then a hook may be Deleted.
-	Stage                       int
+	// begins without it unless it is Required. A hook may be Deleted in the end. If it does not
+	// finish, that happens when the stage DeletedAt begins.
+	Stage, DeletedAt            int
 	Finishes, Required, Deleted bool
+	// Recreated says that the existing workload of this name is deleted rather than updated.
+	Recreated bool
+	// Surroundings are the objects that admit its pods. They are nil if they are the cluster's with the
+	// manifest applied. Lacks says which of the manifest's objects the pods need and do not find, or is "".
+	Surroundings *Contents
+	Lacks        string
 	// AppliedBy names the tool whose rules [Workload.AppliedTo] followed. Assumption says what it had
 	// to assume about fields that the manifest lacks, and is "" if the input left no doubt.
 	AppliedBy, Assumption string
@@ -42,6 +49,8 @@ type Workload struct {
 	json     []byte
 	hook     hook   // with the events that take place
 	schedule string // of a CronJob
+	// autoscaled says that a HorizontalPodAutoscaler of the cluster has set its replicas.
+	autoscaled bool
 	// templateFrom names the Deployment whose template a Rollout uses.
 	templateFrom string
 }

@@ -106,6 +106,9 @@ func alone(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*R
 		}
 	}
 	e.Victims = victimsOf(s, x.Victims, violations(x))
+	if x.Outcome != preemption.OutcomeFits {
+		s.NoteOmitted()
+	}
 	if len(e.Victims) > 0 {
 		s.NoteMissingBudgets()
 	}

@@ -55,6 +55,9 @@ func (m *Model) noteUncertain(r *simulate.Report) {
 		s.Note("no ResourceQuotas in the input: new pods are admitted as if there were none")
 	}
 	m.noteObjectCounts()
+	if contended(r) || len(r.Refusals)+len(r.Blocked) > 0 {
+		s.NoteOmitted()
+	}
 	if n := len(m.LeftOut); n > 0 {
 		s.Note("pods that are not tried, and may evict others once they are: %d (such as %s: %s)", n, m.LeftOut[0], s.NotTried(m.LeftOut[0]))
 	}

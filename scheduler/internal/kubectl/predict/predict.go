@@ -77,7 +77,8 @@ func Everything(s *situation.Situation, plan *workload.Plan) (*Model, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.plan, m.Workloads, m.Budgets, m.PendingStage = plan, plan.Others(), plan.Budgets(), plan.Stage
+	m.plan, m.Budgets, m.PendingStage = plan, plan.Budgets(), plan.Stage
+	m.Workloads = append(plan.Others(), plan.Deletions...)
 	for _, p := range s.State.Pods {
 		if p.NodeName == "" && s.NotTried(p) != "" {
 			m.LeftOut = append(m.LeftOut, p)

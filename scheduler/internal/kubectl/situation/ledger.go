@@ -65,19 +65,19 @@ func (s *Situation) PlanClaim(claim *v1.PersistentVolumeClaim) {
 // the quotas. It returns the pod, or why it is refused.
 func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal string, err error) {
 	l.created++
-	like := kube.PodOf(p)
+	like, seen := kube.PodOf(p), l.situation.SeenBy(l.situation.appliedWorkload(p))
 	object, out := *like, *p
 	object.Name, object.UID = p.Name, types.UID(fmt.Sprint("created-", l.created))
 	object.Spec.NodeName, object.Status = "", v1.PodStatus{}
 	object.DeletionTimestamp, object.DeletionGracePeriodSeconds, object.Finalizers = nil, nil, nil
 	if out.Object = &object; like.Spec.NodeName != "" { // a victim
 		object.Spec.EphemeralContainers = nil
-		admitted, err := admission.Replacement(&object, l.situation.Contents)
+		admitted, err := admission.Replacement(&object, seen.Contents)
 		if err != nil {
 			return nil, err.Error(), nil
 		}
 		object = *admitted
-		fresh, err := l.situation.convert(&object)
+		fresh, err := seen.convert(&object)
 		if err != nil {
 			return nil, "", err
 		}
@@ -91,7 +91,7 @@ func (l *Ledger) Create(p *preemption.Pod) (created *preemption.Pod, refusal str
 			return nil, refusal, err
 		}
 	}
-	if refusal, err := l.quotas.Charge(&object); err != nil || refusal != "" {
+	if refusal, err := l.quotas.Charge(&object, seen.Contents.ResourceQuotas); err != nil || refusal != "" {
 		return nil, refusal, err
 	}
 	for _, ref := range object.Spec.ResourceClaims {
@@ -151,7 +151,7 @@ func (l *Ledger) createClaim(claim *v1.PersistentVolumeClaim) (refusal string, e
 		return "", nil // Ignored says that volumes are ignored
 	}
 	claim = admission.Claim(claim, s.objects.StorageClasses)
-	if refusal, err := l.quotas.Charge(claim); err != nil || refusal != "" {
+	if refusal, err := l.quotas.Charge(claim, s.Contents.ResourceQuotas); err != nil || refusal != "" {
 		return refusal, err
 	}
 	provisioned, err := l.AddVolumeClaim(claim)

@@ -75,6 +75,14 @@ func (s *Situation) NoteMissingBudgets() {
 	}
 }
 
+// NoteOmitted is for answers that could change if the omitted workloads were gone.
+func (s *Situation) NoteOmitted() {
+	if len(s.Omitted) > 0 {
+		s.Note("the manifest lacks these workloads of its Helm release: %s; they are assumed to stay, "+
+			"but Helm deletes them if the manifest is the whole chart", strings.Join(s.Omitted, ", "))
+	}
+}
+
 // NotesOn says what of the pod's needs was not, or not fully, looked at.
 func (s *Situation) NotesOn(pod *preemption.Pod) []string {
 	p := kube.PodOf(pod)

@@ -2,6 +2,7 @@
 package situation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime"
@@ -40,6 +41,9 @@ type Situation struct {
 	Notes []string
 	// Kinds has the same value for warnings that differ only in their names and numbers.
 	Kinds map[string]string
+
+	// Omitted names the running workloads of the manifest's Helm release that the manifest lacks.
+	Omitted []string
 
 	// Drained and Failed are the nodes that changes have marked so.
 	Drained, Failed map[string]bool
@@ -165,6 +169,31 @@ func (s *Situation) During(d simulate.Decision, l *Ledger) *Situation {
 	now.Cluster, now.Plugins, now.Evaluator, now.Now = d.Cluster, l, d.Evaluator, s.Now.Add(d.At)
 	now.Evaluator.Contrast, now.State.DisruptionBudgets = s.Evaluator.Contrast, d.Cluster.DisruptionBudgets()
 	return &now
+}
+
+// SeenBy returns the situation in which the API server admits the pods of a workload, which may be
+// nil. A hook that runs first does not find the manifest's ordinary objects.
+func (s *Situation) SeenBy(w *dump.Workload) *Situation {
+	if w == nil || w.Surroundings == nil {
+		return s
+	}
+	seen := *s
+	seen.outer, seen.Contents = cmp.Or(s.outer, s), w.Surroundings
+	seen.Classes = kube.NewPriorityClasses(w.Surroundings.Cluster.PriorityClasses)
+	return &seen
+}
+
+// appliedWorkload returns the manifest's workload that owns a pod, or nil.
+func (s *Situation) appliedWorkload(p *preemption.Pod) *dump.Workload {
+	if s.Manifest == nil {
+		return nil
+	}
+	for _, w := range s.Manifest.Workloads {
+		if w.Namespace == p.Namespace && w.Kind == p.Owner.Kind && w.Name == p.Owner.Name {
+			return w
+		}
+	}
+	return nil
 }
 
 // convert counts a pod's requests as the cluster's release does.

@@ -75,15 +75,15 @@ var remedies = []struct {
 	{"no PriorityClass", "PriorityClass", false}, {"RuntimeClass", "RuntimeClass", false},
 }
 
-// Refusal returns the reported failure that a new pod will meet too, or "".
+// Refusal returns the object that a new pod lacks or the reported failure that it will meet too, or "".
 func (x *Index) Refusal(p *preemption.Pod) string {
-	if len(x.failures) == 0 {
+	if len(x.failures)+len(x.lacking) == 0 {
 		return ""
 	}
 	s, key := x.situation, x.KeyOf(p)
 	f, failed := x.failures[key]
-	if !failed {
-		return ""
+	if !failed || x.lacking[key] != "" {
+		return x.lacking[key]
 	}
 	// The use of a quota changes as pods come and go, so the model of quotas knows better,
 	// provided that it has a pod to copy with the containers that webhooks add.

@@ -42,6 +42,7 @@ type Index struct {
 	partial  map[Key]bool
 	failures map[Key]failure
 	invalid  map[Key]string // why admission refuses a stored template, once that has been tried
+	lacking  map[Key]string // which of the manifest's objects a workload's pods do not find
 
 	descendants func() map[Key][]*preemption.Pod
 }
@@ -49,7 +50,7 @@ type Index struct {
 // NewIndex indexes the situation as it is now.
 func NewIndex(s *situation.Situation) *Index {
 	x := &Index{situation: s, objects: map[Key]metav1.Object{}, pods: map[Key][]*preemption.Pod{}, partial: map[Key]bool{}}
-	x.failures, x.invalid = map[Key]failure{}, map[Key]string{}
+	x.failures, x.invalid, x.lacking = map[Key]failure{}, map[Key]string{}, map[Key]string{}
 	x.descendants = sync.OnceValue(x.findDescendants)
 	c := s.Contents
 	x.workloads = map[Key]*dump.Workload{}

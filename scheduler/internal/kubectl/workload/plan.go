@@ -24,6 +24,8 @@ type Plan struct {
 	Applied []*Applied
 	Pods    []*preemption.Pod
 	Stage   int // of Pods
+	// Deletions delete the hooks that do not finish by themselves; see [simulate.Workload.Stage].
+	Deletions []*simulate.Workload
 	// Unchanged names the manifest's workloads that stay as they are.
 	Unchanged []string
 	// Assumptions say which fields of existing workloads were taken to stay or to be removed.
@@ -70,6 +72,9 @@ func NewPlan(s *situation.Situation, more int, changes []situation.Change) (*Pla
 				return nil, fmt.Errorf("the manifest has more replicas in all than the limit of %d", dump.MaxReplicas)
 			}
 		}
+	}
+	if more == 0 {
+		p.followChart()
 	}
 	return p, p.updateBudgets()
 }
@@ -119,11 +124,16 @@ func (p *Plan) Others() (list []*simulate.Workload) {
 	return list
 }
 
-func (p *Plan) addPod(t *template, copies int) error {
-	name := t.of.Name
-	if t.of.Generated {
-		name += "-new"
+// podName returns the name that a bare pod of the manifest gets.
+func podName(w *dump.Workload) string {
+	if w.Generated {
+		return w.Name + "-new"
 	}
+	return w.Name
+}
+
+func (p *Plan) addPod(t *template, copies int) error {
+	name := podName(t.of)
 	pod, err := t.newPod(name, "")
 	if err != nil {
 		return err
@@ -195,6 +205,9 @@ func (p *Plan) apply(t *template) error {
 	}
 	if t.Role != "" {
 		return p.applyRole(t, key)
+	}
+	if t.of.Recreated {
+		return p.recreate(t, key)
 	}
 	pods, before := p.pods[key], p.replacing(key)
 	replicas := before.Replicas + len(before.Slots)

@@ -22,9 +22,6 @@ func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
 		pods = append(pods, bound(pod, pod.Name))
 	}
 	for _, a := range p.Applied {
-		if a.of.Deleted {
-			continue
-		}
 		var current []*v1.Pod
 		like := bound(a.Sample, "")
 		if a.Job.Finishes && a.of.Kind != "CronJob" {
@@ -36,6 +33,9 @@ func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
 			if !m.Outdated && object.DeletionTimestamp == nil {
 				current = append(current, object)
 			}
+		}
+		if a.of.Deleted {
+			continue
 		}
 		if len(a.Members) > 0 {
 			// A new ReplicaSet's name must not make a known finding look new.

@@ -42,7 +42,7 @@ func (t *template) owner() preemption.Owner {
 }
 
 func (t *template) newPod(name, node string) (*preemption.Pod, error) {
-	pod, err := t.situation.Add(t.object(name, node), t.precedent())
+	pod, err := t.situation.SeenBy(t.of).Add(t.object(name, node), t.precedent())
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,224 @@
+package command
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	ofShop     = "annotations: {meta.helm.sh/release-name: shop}"
+	ofArgoCD   = "annotations: {argocd.argoproj.io/tracking-id: a}"
+	inShop     = "labels: {app.kubernetes.io/instance: shop}"
+	preInstall = "helm.sh/hook: pre-install"
+	preUpgrade = "helm.sh/hook: pre-upgrade"
+	succeeded  = ", helm.sh/hook-delete-policy: 'before-hook-creation,hook-succeeded'"
+)
+
+// marked adds to the metadata of an object.
+func marked(object, metadata string) string {
+	return strings.Replace(object, "metadata: {", "metadata: {"+metadata+", ", 1)
+}
+
+func asHook(object, annotations string) string {
+	return marked(object, "annotations: {"+annotations+"}")
+}
+
+func TestDroppedSettings(t *testing.T) {
+	web := func(kind, settings string) string {
+		return workloadDoc(kind, "web", settings, templateOf("web", 1, ""))
+	}
+	installed := func(kind, settings string) string { return emptyNodes + marked(web(kind, settings), ofShop) }
+	pods := podDoc("web-a", "Deployment", "a1", 100, 1, "") + podDoc("web-b", "Deployment", "b1", 100, 1, "")
+	two, chart := installed("Deployment", "replicas: 2,")+pods, web("Deployment", "")
+	autoscaler := doc("autoscaling/v2 HorizontalPodAutoscaler", "h",
+		"spec: {scaleTargetRef: {kind: Deployment, name: web}, maxReplicas: 9}")
+	scaledBy := func(manager string) string {
+		return strings.Replace(two, ofShop, ofShop+", managedFields: [{manager: "+manager+
+			`, operation: Update, subresource: scale, fieldsV1: {"f:spec": {"f:replicas": {}}}}]`, 1)
+	}
+	large := func(settings string) string {
+		return workloadDoc("Deployment", "web", settings, templateOf("web", 3, ""))
+	}
+	tight := nodeDoc("a1") + marked(large("strategy: {type: Recreate},"), ofShop) + podDoc("web-a", "Deployment", "a1", 100, 3, "")
+	const scaled = "Helm is assumed to remove .*: replicas;.*scaled from 2 to 1"
+	runCases(t, []commandCase{
+		{"replicas", two, chart, "simulate", 0, scaled},
+		{"for a new autoscaler", two, chart + autoscaler, "simulate", 0, scaled},
+		{"set with kubectl scale", scaledBy("kubectl"), chart, "simulate", 0, scaled},
+		{"in an audit", two, chart, "audit", 1, "Helm is assumed to remove .*: replicas;"},
+		{"without Helm", emptyNodes + web("Deployment", "replicas: 2,") + pods, chart, "simulate", 0,
+			"assumed to keep .*: replicas;.*is unchanged"},
+		{"a strategy", tight, workloadDoc("Deployment", "web", "", templateOf("web", 2, "")), "simulate", 1,
+			"the rollout keeps.*: strategy.type;"},
+		{"a part of one", installed("Deployment", "strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},"),
+			web("Deployment", "strategy: {rollingUpdate: {maxSurge: 1}},"), "simulate", 0,
+			"them: strategy.rollingUpdate.maxUnavailable;"},
+		{"a partition", installed("StatefulSet", "updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 1}},"),
+			web("StatefulSet", "updateStrategy: {type: RollingUpdate},"), "simulate", 0,
+			"them: updateStrategy.rollingUpdate.partition;"},
+		{"OnDelete", installed("DaemonSet", "updateStrategy: {type: OnDelete},"), web("DaemonSet", ""), "simulate", 0,
+			"them: updateStrategy.type;"},
+		{"a Job", installed("Job", "parallelism: 3, completions: 5,"), web("Job", "completions: 5,"), "simulate", 0,
+			"^1 pod started.*them: parallelism;"},
+	})
+	const changes = "is assumed to|scaled from"
+	runSilentCases(t, []commandCase{
+		{"an autoscaler", two + autoscaler, chart + autoscaler, "simulate", 0, changes},
+		{"a custom autoscaler", scaledBy("proportional-autoscaler"), chart, "simulate", 0, changes},
+		{"defaults", installed("Deployment", "replicas: 1, strategy: {rollingUpdate: {maxSurge: 25%}},"), chart,
+			"simulate", 0, changes},
+		{"defaults of a StatefulSet", installed("StatefulSet", ""), web("StatefulSet", "updateStrategy: {type: RollingUpdate},"),
+			"simulate", 0, changes},
+		{"a new strategy", installed("Deployment", "strategy: {rollingUpdate: {maxSurge: 3}},"),
+			web("Deployment", "strategy: {type: Recreate},"), "simulate", 0, changes},
+	})
+}
+
+func TestObjectsThatAHookNeeds(t *testing.T) {
+	web := deploymentOf("web", 1, 1, "")
+	job := func(annotations, fields string) string {
+		return asHook(workloadDoc("Job", "m", "", classlessTemplate("m", 3, fields)), annotations)
+	}
+	upgraded := completeDump + marked(web, ofShop)
+	const lower, waits = ", helm.sh/hook-weight: '-1'", "m: its pods need the manifest's .* only after this hook"
+	for kind, x := range map[string]struct{ object, reference string }{
+		"PriorityClass":  {doc("scheduling.k8s.io/v1 PriorityClass", "x", "value: 5"), "priorityClassName: x"},
+		"RuntimeClass":   {doc("node.k8s.io/v1 RuntimeClass", "x", "handler: h"), "runtimeClassName: x"},
+		"ServiceAccount": {doc("v1 ServiceAccount", "x", ""), "serviceAccountName: x"},
+		"ConfigMap":      {doc("v1 ConfigMap", "x", ""), "volumes: [{name: v, configMap: {name: x}}]"},
+		"Secret": {doc("v1 Secret", "x", ""),
+			"initContainers: [{name: i, env: [{name: K, valueFrom: {secretKeyRef: {name: x, key: k}}}]}]"},
+		"claim": {doc("v1 PersistentVolumeClaim", "x", ""), "volumes: [{name: v, persistentVolumeClaim: {claimName: x}}]"},
+	} {
+		hook, user := job(preInstall, x.reference)+web, deploymentOf("web", 1, 1, x.reference)
+		pod := asHook(doc("v1 Pod", "m", "spec: {containers: [{name: a}], "+x.reference+"}"), preInstall)
+		const presync = "argocd.argoproj.io/hook: PreSync"
+		t.Run(kind, func(t *testing.T) {
+			runCases(t, []commandCase{
+				{"an ordinary object", completeDump, x.object + hook, "simulate", 1, waits},
+				{"explain", completeDump, x.object + job(preInstall, x.reference), "explain", 1, waits},
+				{"audit", completeDump, x.object + hook, "audit", 1, "only after this hook"},
+				{"a pod", completeDump, x.object + pod, "explain", 1, waits},
+				{"a later name", completeDump, asHook(x.object, preInstall) + hook, "simulate", 1, waits},
+				{"another event", completeDump, asHook(x.object, preUpgrade) + hook, "simulate", 1, "another event"},
+				{"it is deleted", completeDump, asHook(x.object, preInstall+succeeded) + user, "simulate", 1,
+					"web: its pods need .* has been deleted"},
+			})
+			runSilentCases(t, []commandCase{
+				{"a lower weight", completeDump, asHook(x.object, preInstall+lower+succeeded) + hook, "simulate", 0, "need"},
+				{"a later hook", completeDump, x.object + job("helm.sh/hook: post-install", x.reference) + web,
+					"simulate", 0, "need"},
+				{"one wave", completeDump, asHook(x.object, presync) + job(presync, x.reference) + web, "simulate", 0, "need"},
+				{"more replicas", completeDump, x.object + job(preInstall, x.reference), "simulate --replicas 1", 0, "need"},
+				{"an upgrade of a partial dump", emptyNodes + marked(web, ofShop),
+					x.object + job(preUpgrade, x.reference) + web, "simulate", 0, "need"},
+			})
+		})
+	}
+	class, secret := doc("scheduling.k8s.io/v1 PriorityClass", "x", "value: 5"), doc("v1 Secret", "x", "")
+	quota := func(cpu string) string { return doc("v1 ResourceQuota", "q", "spec: {hard: {requests.cpu: "+cpu+"}}") }
+	limits := doc("v1 LimitRange", "l", "spec: {limits: [{type: Container, max: {cpu: 2}}]}")
+	const mounts = "volumes: [{name: v, secret: {secretName: x}}]"
+	runCases(t, []commandCase{
+		{"a new class in an upgrade", upgraded, class + job(preUpgrade, "priorityClassName: x") + web, "simulate", 1, waits},
+		{"an old class", upgraded + class, class + job(preUpgrade, "priorityClassName: x") + web, "simulate", 0, "started"},
+		{"an optional Secret", completeDump, secret + job(preInstall, strings.Replace(mounts, "x}", "x, optional: true}", 1)),
+			"simulate", 0, "^1 pod started"},
+		{"a Secret twice", completeDump, asHook(secret, preInstall+lower+succeeded) + secret + job(preInstall, mounts) +
+			deploymentOf("web", 1, 1, mounts), "simulate", 0, "^2 pods started"},
+		{"later limits", completeDump, quota("2") + limits + job(preInstall, "") + web, "simulate", 0, "^2 pods started"},
+		{"a quota that is raised later", upgraded + quota("2"), quota("9") + job(preUpgrade, "") + web, "simulate", 1,
+			"limits requests.cpu to 2"},
+	})
+}
+
+func TestWorkloadsThatAChartLacks(t *testing.T) {
+	installed := func(metadata string) string {
+		return nodeDoc("a1") + marked(workloadDoc("Deployment", "old", "", templateOf("old", 3, "")), metadata) +
+			podDoc("old-a", "Deployment", "a1", 100, 3, "")
+	}
+	chart := func(cpu int, more string) string {
+		return marked(workloadDoc("Deployment", "new", "", templateOf("new", cpu, more)), inShop)
+	}
+	db := workloadDoc("Deployment", "db", "replicas: 0,", templateOf("db", 1, ""))
+	near := strings.Replace(apartFrom("old", ""), "podAntiAffinity", "podAffinity", 1)
+	const named = "lacks these workloads of its Helm release: Deployment default/old;"
+	runCases(t, []commandCase{
+		{"it is in the way", installed(ofShop), chart(3, ""), "simulate", 1, named},
+		{"one cycle", installed(ofShop), chart(3, ""), "explain", 1, named},
+		{"it is the victim", installed(ofShop), chart(3, ""), "simulate --what-if priority=500", 0, named},
+		{"it is needed", installed(ofShop), chart(1, near), "simulate", 0, named},
+		{"another workload tells the release", installed(ofShop) + marked(db, ofShop),
+			db + workloadDoc("Deployment", "new", "", templateOf("new", 3, "")), "simulate", 1, named},
+	})
+	const release = "Helm release"
+	runSilentCases(t, []commandCase{
+		{"there is room", installed(ofShop), chart(1, ""), "simulate", 0, release},
+		{"for one cycle too", installed(ofShop), chart(1, ""), "explain", 0, release},
+		{"another release", installed(strings.Replace(ofShop, "shop", "blog", 1)), chart(3, ""), "simulate", 1, release},
+		{"it is kept", installed(strings.Replace(ofShop, "}", ", helm.sh/resource-policy: keep}", 1)), chart(3, ""),
+			"simulate", 1, release},
+		{"nothing is applied", installed(ofShop), chart(3, ""), "simulate --replicas 2", 1, release},
+	})
+}
+
+func TestHooksOfBothTools(t *testing.T) {
+	web := func(cpu int) string { return workloadDoc("Deployment", "web", "", templateOf("web", cpu, "")) }
+	installed := func(mark string) string {
+		return emptyNodes + marked(web(1), mark) + podDoc("web-a", "Deployment", "a1", 100, 1, "")
+	}
+	chart := func(helm, argo string) string {
+		return web(2) + hookJob("m", "helm.sh/hook: '"+helm+"', argocd.argoproj.io/hook: "+argo, 1)
+	}
+	both := strings.Replace(ofShop, "}", ", argocd.argoproj.io/tracking-id: a}", 1)
+	const before, after, never = "m-1 +arrives.*web-1 +arrives", "web-1 +arrives.*m-1 +arrives", "^1 pod started"
+	runCases(t, []commandCase{
+		{"Helm", installed(ofShop), chart("pre-upgrade", "PostSync"), "simulate", 0, before + ".*as by Helm"},
+		{"Argo CD", installed(ofArgoCD), chart("pre-upgrade", "PostSync"), "simulate", 0, after},
+		{"Argo CD has taken over", installed(both), chart("pre-upgrade", "PostSync"), "simulate", 0,
+			after + ".*as by server-side apply"},
+		{"an installation", emptyNodes, chart("pre-install", "PostSync"), "simulate", 0, before},
+		{"Helm's other event", installed(ofShop), chart("pre-install", "PreSync"), "simulate", 0, never},
+		{"a test for Helm", installed(ofShop), chart("test", "PostSync"), "simulate", 0, never},
+		{"which Argo CD runs", installed(ofArgoCD), chart("test", "PostSync"), "simulate", 0, after},
+		{"Argo CD skips it", installed(ofArgoCD), chart("pre-upgrade", "Skip"), "simulate", 0, never},
+		{"Helm does not", installed(ofShop), chart("", "Skip"), "simulate", 0, "^2 pods started"},
+		{"nothing else", emptyNodes, hookJob("m", "argocd.argoproj.io/hook: SyncFail", 1), "simulate", 2,
+			`creates no pods: .*\(Job default/m\)`},
+	})
+}
+
+func TestDeletePolicies(t *testing.T) {
+	node, web := nodeDoc("a1"), workloadDoc("Deployment", "web", "", templateOf("web", 3, ""))
+	for _, kind := range []string{"DaemonSet", "Deployment", "StatefulSet", "ReplicaSet"} {
+		warm := func(app, annotations string) string {
+			return asHook(workloadDoc(kind, "warm", "selector: {matchLabels: {app: "+app+"}},", templateOf(app, 2, "")), annotations)
+		}
+		ran := node + warm("warm", preInstall) + podDoc("warm-0", kind, "a1", 100, 2, "")
+		t.Run(kind, func(t *testing.T) {
+			runCases(t, []commandCase{
+				{"it is deleted", node, warm("warm", preInstall+succeeded) + web, "simulate", 0, "^2 pods started.* 0 left pending"},
+				{"explain", node, warm("warm", preInstall+succeeded) + web, "explain", 0, "2 pending pods"},
+				{"it stays", node, warm("warm", preInstall) + web, "simulate", 1, "web: 0/1 nodes"},
+				{"it outlasts later hooks", node, warm("warm", preInstall+succeeded) + hookJob("z", preInstall, 3),
+					"simulate", 1, "z: 0/1 nodes"},
+				{"Argo CD deletes it last", node, web + warm("warm",
+					"argocd.argoproj.io/hook: PreSync, argocd.argoproj.io/hook-delete-policy: HookSucceeded"),
+					"simulate --steps", 0, "web-1 +arrives.*warm-. +is deleted"},
+				{"it is replaced", ran, warm("hot", preInstall), "simulate", 0, "^1 pod started.*replace their earlier run"},
+				{"that is no outage", ran, warm("hot", preInstall+succeeded), "simulate --fail-on-outage", 0, "^1 pod started"},
+				{"it is not replaced", ran, warm("hot", preInstall+", helm.sh/hook-delete-policy: hook-failed"),
+					"simulate", 2, "selector cannot be changed"},
+				{"it is no sign of a release", ran, warm("warm", preInstall) + hookJob("u", preUpgrade, 1), "simulate", 0,
+					"counts as an installation"},
+			})
+		})
+	}
+	class := func(value string) string { return doc("scheduling.k8s.io/v1 PriorityClass", "x", "value: "+value) }
+	user, full := deploymentOf("web", 1, 4, "priorityClassName: x"), fullNodes+class("0")
+	runCases(t, []commandCase{
+		{"a class is replaced", full, asHook(class("500"), preInstall) + user, "simulate", 0, "^1 pod started, 1 evicted"},
+		{"an ordinary one is not", full, class("500") + user, "simulate", 2, "cannot be changed"},
+		{"one of another event stays", full, asHook(class("500"), preUpgrade) + user, "simulate", 1, "^0 pods started, 0 ev"},
+	})
+}
