@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -36,7 +37,7 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 	if manager := applyingManager(old.Object); manager != "" {
 		// This fails on a field that is newer than the schema, which --validate=false lets through.
 		if merged, err := w.applyOnServer(old, manager); err == nil {
-			return w.becomes(merged, byServerSide), nil
+			return w.becomes(merged, byServerSide), w.checkStrategy(merged)
 		}
 		tool, recorded = byServerSide, false
 	}
@@ -64,6 +65,17 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 			"them: %s; they stay if somebody else has set them", tool, w, fields)
 	}
 	return result, nil
+}
+
+// checkStrategy refuses a Deployment that switches to Recreate and keeps its rollingUpdate. Server-side
+// apply does not remove that field if the API server has set it by default.
+func (w *Workload) checkStrategy(merged metav1.Object) error {
+	d, ok := merged.(*appsv1.Deployment)
+	if !ok || d.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType || d.Spec.Strategy.RollingUpdate == nil {
+		return nil
+	}
+	return fmt.Errorf("%s would be refused: server-side apply keeps its spec.strategy.rollingUpdate, which the "+
+		"strategy Recreate forbids; change the strategy with kubectl patch first", w)
 }
 
 func (w *Workload) becomes(merged metav1.Object, tool string) *Workload {

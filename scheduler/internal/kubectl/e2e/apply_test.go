@@ -47,3 +47,33 @@ func (c *cluster) compareServerSideApply(t *testing.T) {
 		t.Errorf("want one new pod and no assumption, got %+v and %q", live.Workloads, live.Warnings)
 	}
 }
+
+// compareSwitchToRecreate checks that both refuse it, or neither. That depends on whether the earlier
+// manifest has left a part of the rolling update to the API server's defaults.
+func (c *cluster) compareSwitchToRecreate(t *testing.T) {
+	c.t = t
+	web := func(strategy string) string { return tempFile(t, deploy("web", "low", 1).as("", strategy).String()) }
+	next, refusals := web(recreate), 0
+	for _, earlier := range []string{"", surge, "strategy: {rollingUpdate: {maxSurge: 1}},", recreate} {
+		c.clean()
+		c.Kubectl(t, "", "apply", "--server-side", "-n", namespace, "-f", web(earlier))
+		var contents dump.Contents
+		stored := c.Kubectl(t, "", "get", "deploy/web", "-n", namespace, "-o", "yaml", "--show-managed-fields")
+		c.check(contents.Read(strings.NewReader(stored), "kubectl"))
+		m, err := dump.ReadManifest([]string{next}, dump.ManifestOptions{Namespace: namespace})
+		c.check(err)
+		_, predicted := m.Workloads[0].AppliedTo(contents.Workloads()[0])
+
+		dryRun := c.Run(t, c.Binary("kubectl"), "apply", "--server-side", "--dry-run=server", "-n", namespace, "-f", next)
+		refused := dryRun.ExitCode() != 0
+		if refused != (predicted != nil) {
+			t.Errorf("after %q the prediction is %v, but kubectl says: %s", earlier, predicted, dryRun.Output())
+		}
+		if refused {
+			refusals++
+		}
+	}
+	if refusals == 0 {
+		t.Error("the API server refused no switch")
+	}
+}

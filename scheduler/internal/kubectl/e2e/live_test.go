@@ -52,6 +52,7 @@ func TestLive(t *testing.T) {
 	t.Run("admission", c.compareAdmission)
 	t.Run("refusals", c.compareRefusals)
 	t.Run("server-side apply", c.compareServerSideApply)
+	t.Run("a switch to Recreate", c.compareSwitchToRecreate)
 }
 
 // compareRefusals predicts that Pod Security refuses a workload's pods, and then reads that from
