@@ -118,12 +118,15 @@ func TestSavedPolicy(t *testing.T) {
 	newPolicyBench(t, s).wantEvicts(urgent("a"), "n3", "batch")
 }
 
-// The samples of 09f59b0 and 70681f4, with every argument turned on, and their overlays for both profiles.
+// The samples of 09f59b0, 70681f4 and c7d4427, with every argument turned on, and their overlays for both
+// profiles.
 func TestSavedShadowAndOverlay(t *testing.T) {
 	overlay := Args{Budgets: BudgetsRespected, ViolateBudgetsFromPriority: new(int32(2000000000))}
 	sample := overlay
 	sample.Victims, sample.MinRunTime, sample.Shadow = VictimsBest, "10m", true
 	sample.NeverEvict = &metav1.LabelSelector{MatchLabels: map[string]string{"example.com/never-evict": "true"}}
+	pinned := sample
+	pinned.SparePinned = true
 	for file, c := range map[string]struct {
 		profiles     int
 		want         Args
@@ -133,6 +136,8 @@ func TestSavedShadowAndOverlay(t *testing.T) {
 		"testdata/replace-09f59b0.yaml": {2, overlay, "n3", "batch"},
 		"testdata/config-70681f4.yaml":  {1, sample, "n1", "web-1"},
 		"testdata/replace-70681f4.yaml": {2, overlay, "n3", "batch"},
+		"testdata/config-c7d4427.yaml":  {1, pinned, "n1", "web-1"},
+		"testdata/replace-c7d4427.yaml": {2, overlay, "n3", "batch"},
 	} {
 		saved, err := options.LoadConfigFromFile(klog.Background(), file)
 		if err != nil || len(saved.Profiles) != c.profiles {
