@@ -8,32 +8,27 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	policyv1 "k8s.io/client-go/kubernetes/typed/policy/v1"
 	"k8s.io/client-go/rest"
 )
 
-// A client makes a round's requests. It sends each once: client-go would repeat one that is answered
-// with Retry-After ten times, and an outdated PDB status asks for ten seconds.
-type client struct {
-	corev1.PodsGetter
-	policyv1.PodDisruptionBudgetsGetter
-}
-
-func (d *Decider) client() client {
-	core, policy := d.handle.ClientSet().CoreV1(), d.handle.ClientSet().PolicyV1()
+// podsOnce is the client for the requests that lead to an eviction. It sends each once: client-go would
+// repeat one that is answered with Retry-After ten times, and an outdated PDB status asks for ten seconds.
+func (d *Decider) podsOnce(namespace string) corev1.PodInterface {
+	core := d.handle.ClientSet().CoreV1()
 	// A clientset need not have REST clients.
 	if c, _ := core.RESTClient().(*rest.RESTClient); c != nil {
 		core = corev1.New(sendOnce{c})
 	}
-	if c, _ := policy.RESTClient().(*rest.RESTClient); c != nil {
-		policy = policyv1.New(sendOnce{c})
-	}
-	return client{core, policy}
+	return core.Pods(namespace)
+}
+
+// pods is the client for the requests that evict nobody, which client-go may repeat.
+func (d *Decider) pods(namespace string) corev1.PodInterface {
+	return d.handle.ClientSet().CoreV1().Pods(namespace)
 }
 
 type sendOnce struct{ rest.Interface }
 
-func (c sendOnce) Get() *rest.Request    { return c.Interface.Get().MaxRetries(0) }
 func (c sendOnce) Post() *rest.Request   { return c.Interface.Post().MaxRetries(0) }
 func (c sendOnce) Delete() *rest.Request { return c.Interface.Delete().MaxRetries(0) }
 
@@ -41,8 +36,9 @@ func (c sendOnce) Patch(kind types.PatchType) *rest.Request {
 	return c.Interface.Patch(kind).MaxRetries(0)
 }
 
-// requestTime is a little more than the 34 seconds after which the API server gives a request up.
-const requestTime = 35 * time.Second
+// requestTime is a little more than the API server may take: 15 seconds in flow control, and then 34
+// seconds before it gives the request up.
+const requestTime = 50 * time.Second
 
 // untilAnswered returns the context for one request that changes a victim. It ends with the round's
 // only while the request still waits in the client. Once the request has left, the API server may

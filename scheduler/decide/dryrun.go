@@ -33,7 +33,7 @@ func (r *round) dryRun(ctx context.Context, pod *v1.Pod) error {
 			return err
 		}
 	}
-	return r.d.client().Pods(pod.Namespace).Delete(ctx, pod.Name, onlyDryRun(pod))
+	return r.d.podsOnce(pod.Namespace).Delete(ctx, pod.Name, onlyDryRun(pod))
 }
 
 // onlyDryRun returns the options of a request that removes nothing. For an eviction they are in the body,

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/klog/v2"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 
@@ -138,7 +139,7 @@ func (r *round) cachedBudgets(pod *v1.Pod) []*ledger.Budget {
 func (r *round) postEviction(ctx context.Context, pod *v1.Pod, options metav1.DeleteOptions) error {
 	ctx, release := untilAnswered(ctx)
 	defer release()
-	return r.d.client().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
+	return r.d.podsOnce(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
 		DeleteOptions: &options,
 	})
@@ -160,7 +161,7 @@ func (r *round) markAndDelete(ctx context.Context, pod *v1.Pod, underBudget bool
 	if !ledger.Preempted(pod) {
 		marking, release := untilAnswered(ctx)
 		defer release()
-		if pod, err = r.setCondition(marking, pod, pod.ResourceVersion, v1.ConditionTrue); err != nil {
+		if pod, err = r.setCondition(marking, r.d.podsOnce(pod.Namespace), pod, pod.ResourceVersion, v1.ConditionTrue); err != nil {
 			return err
 		}
 	}
@@ -171,7 +172,7 @@ func (r *round) markAndDelete(ctx context.Context, pod *v1.Pod, underBudget bool
 	}
 	ctx, release := untilAnswered(ctx)
 	defer release()
-	return r.d.client().Pods(pod.Namespace).Delete(ctx, pod.Name, onlyVersion(pod))
+	return r.d.podsOnce(pod.Namespace).Delete(ctx, pod.Name, onlyVersion(pod))
 }
 
 func onlyVersion(pod *v1.Pod) metav1.DeleteOptions {
@@ -187,7 +188,7 @@ func (r *round) afterFailure(ctx context.Context, pod *v1.Pod, cause error) ledg
 	case outcome == ledger.Stayed && ledger.Preempted(latest):
 		ctx, cancel := detached(ctx)
 		defer cancel()
-		if _, err := r.setCondition(ctx, latest, latest.ResourceVersion, v1.ConditionFalse); err != nil {
+		if _, err := r.setCondition(ctx, r.d.pods(pod.Namespace), latest, latest.ResourceVersion, v1.ConditionFalse); err != nil {
 			klog.FromContext(ctx).V(2).Info("A pod that was not evicted keeps preemption's condition", "pod", klog.KObj(pod), "err", err)
 		}
 	case outcome == ledger.Evicted && !refused && latest != nil && slices.ContainsFunc(latest.Status.Conditions, disrupted):
@@ -210,13 +211,14 @@ func disrupted(c v1.PodCondition) bool {
 func (r *round) restoreCondition(ctx context.Context, pod *v1.Pod) {
 	ctx, cancel := detached(ctx)
 	defer cancel()
-	if _, err := r.setCondition(ctx, pod, "", v1.ConditionTrue); err != nil && !apierrors.IsNotFound(err) {
+	if _, err := r.setCondition(ctx, r.d.pods(pod.Namespace), pod, "", v1.ConditionTrue); err != nil && !apierrors.IsNotFound(err) {
 		klog.FromContext(ctx).Info("An evicted pod lacks preemption's condition", "pod", klog.KObj(pod), "err", err)
 	}
 }
 
 // setCondition writes kube-scheduler's condition to this very pod, in that version unless it is "".
-func (r *round) setCondition(ctx context.Context, pod *v1.Pod, version string, status v1.ConditionStatus) (*v1.Pod, error) {
+func (r *round) setCondition(ctx context.Context, pods corev1.PodInterface, pod *v1.Pod, version string,
+	status v1.ConditionStatus) (*v1.Pod, error) {
 	type conditions struct {
 		Conditions []v1.PodCondition `json:"conditions"`
 	}
@@ -231,8 +233,7 @@ func (r *round) setCondition(ctx context.Context, pod *v1.Pod, version string, s
 	if err != nil {
 		return nil, err
 	}
-	return r.d.client().Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, patch,
-		metav1.PatchOptions{}, "status")
+	return pods.Patch(ctx, pod.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{}, "status")
 }
 
 // announce records kube-scheduler's event, whose form tools read.
@@ -248,7 +249,7 @@ func (r *round) announce(ctx context.Context, pod *v1.Pod) {
 func (r *round) readBack(ctx context.Context, pod *v1.Pod) (*v1.Pod, ledger.Outcome) {
 	ctx, cancel := detached(ctx)
 	defer cancel()
-	latest, err := r.d.client().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
+	latest, err := r.d.pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
 	switch {
 	case apierrors.IsNotFound(err) || err == nil && latest.UID != pod.UID:
 		return nil, ledger.Evicted

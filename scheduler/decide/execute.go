@@ -7,6 +7,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/klog/v2"
+	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 	"k8s.io/kubernetes/pkg/scheduler/metrics"
 )
@@ -20,15 +21,30 @@ import (
 func (d *Decider) handOver(take func(upstream.Candidate, upstream.ExecutorPreemptor) error) *upstream.Executor {
 	features := d.features
 	features.EnableAsyncPreemption = false
-	executor := upstream.NewExecutor(d.handle, features)
+	handle := &handOverHandle{Handle: d.handle}
+	executor := upstream.NewExecutor(handle, features)
 	var once sync.Once
 	var err error
 	executor.PreemptPod = func(_ context.Context, c upstream.Candidate, preemptor upstream.ExecutorPreemptor,
 		_ *v1.Pod, _ string) (bool, error) {
-		once.Do(func() { err = take(c, preemptor) })
+		once.Do(func() { handle.evicts, err = true, take(c, preemptor) })
 		return false, err
 	}
 	return executor
+}
+
+// A handOverHandle shows the executor no nominees unless somebody is evicted. The synchronous executor
+// would clear the nominations of lower pods each time that a preemptor only waits for terminating ones.
+type handOverHandle struct {
+	fwk.Handle
+	evicts bool
+}
+
+func (h *handOverHandle) NominatedPodsForNode(node string) []fwk.PodInfo {
+	if !h.evicts {
+		return nil
+	}
+	return h.Handle.NominatedPodsForNode(node)
 }
 
 // executor returns the executor for kube-scheduler's search, which tells nobody else the victims. It has

@@ -23,8 +23,12 @@ func denied(err error) bool {
 	return strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
 }
 
-// throttled reports a 429 from the API server's flow control, which says nothing about the victim.
-func throttled(err error) bool { return apierrors.IsTooManyRequests(err) && !denied(err) }
+// throttled reports a 429 from the API server's flow control, or the 503 with which a server that shuts
+// down asks for a retry. Neither says anything about the victim.
+func throttled(err error) bool {
+	_, retry := apierrors.SuggestsClientDelay(err)
+	return (apierrors.IsTooManyRequests(err) || apierrors.IsServiceUnavailable(err) && retry) && !denied(err)
+}
 
 // failures are the victims whose last eviction has failed.
 type failures struct {
@@ -36,6 +40,7 @@ type failure struct {
 	victim  *v1.Pod
 	at      time.Time
 	denials int
+	counted time.Time // when the last denial was
 	delay   time.Duration
 	until   time.Time // it is passed over until then
 }
@@ -46,10 +51,12 @@ func (f *failures) note(victim *v1.Pod, err error) (passedOver bool) {
 	defer f.mu.Unlock()
 	x := f.byUID[victim.UID]
 	x.victim, x.at = victim, time.Now()
-	if denied(err) {
-		x.denials++
-	} else {
+	switch {
+	case !denied(err):
 		x.denials = 0
+	case x.denials == 0 || x.at.Sub(x.counted) >= afterFailure.first: // preemptors that share a victim fail together
+		x.denials++
+		x.counted = x.at
 	}
 	if x.denials >= maxDenials && !x.at.Before(x.until) {
 		x.delay = afterDenials.next(x.delay)

@@ -49,7 +49,7 @@ func (r *round) checkBudgets(ctx context.Context, victims ...*v1.Pod) (*ledger.B
 			continue
 		}
 		read[pod.Namespace] = true
-		list, err := r.d.client().PodDisruptionBudgets(pod.Namespace).List(ctx, metav1.ListOptions{})
+		list, err := r.d.handle.ClientSet().PolicyV1().PodDisruptionBudgets(pod.Namespace).List(ctx, metav1.ListOptions{})
 		if err != nil {
 			return nil, fmt.Errorf("reading the PDBs of namespace %s: %w", pod.Namespace, err)
 		}

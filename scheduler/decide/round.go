@@ -266,6 +266,8 @@ func (r *round) explain(stop error) (_ EvictionResult, delay cause, reason strin
 		return EvictionRefused, afterFailure, "an eviction was refused: " + late.Error()
 	case errors.Is(stop, errClosed):
 		return "", afterFailure, "its node has been cordoned or tainted."
+	case errors.Is(stop, errDeadline) && slices.ContainsFunc(r.victims, r.lost): // they are slow, but they work
+		return "", afterFailure, "its evictions take too long for one attempt."
 	case r.guard != nil && throttled(stop):
 		return EvictionThrottled, afterThrottling(stop), "the API server is busy."
 	}

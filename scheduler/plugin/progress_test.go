@@ -13,6 +13,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clienttesting "k8s.io/client-go/testing"
 
 	"example.com/preemption/scheduler/decide"
 )
@@ -119,10 +120,49 @@ func TestHalfClearedNodeIsKeptWhileAPDBIsExhausted(t *testing.T) {
 
 func TestThrottlingIsNoFailure(t *testing.T) {
 	t.Parallel()
-	b := failThrice(t, twoWays(), "library", apierrors.NewTooManyRequests("too many requests", 1))
-	status := b.afterBackoff("library", urgent("a"))
-	if !strings.Contains(status.Message(), "backing off for 1s because the API server is busy") || b.result != nil {
-		t.Errorf("%v, %v; want the first delay, and the nomination left alone", status, b.result)
+	shuttingDown := apierrors.NewServiceUnavailable("the server is shutting down")
+	shuttingDown.ErrStatus.Details = &metav1.StatusDetails{RetryAfterSeconds: 1}
+	for name, err := range map[string]error{"429": apierrors.NewTooManyRequests("too many requests", 1), "503": shuttingDown} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := failThrice(t, twoWays(), "library", err)
+			status := b.afterBackoff("library", urgent("a"))
+			if !strings.Contains(status.Message(), "backing off for 1s because the API server is busy") || b.result != nil {
+				t.Errorf("%v, %v; want the first delay, and the nomination left alone", status, b.result)
+			}
+		})
+	}
+}
+
+// Three preemptors that need the same victim meet its denial in the same instant.
+func TestSimultaneousDenialsCountOnce(t *testing.T) {
+	b := newPolicyBench(t, twoWays())
+	b.onRemoval(func(pod string) error { return map[string]error{"web-1": errDenied}[pod] })
+	for _, name := range []string{"a", "b", "c", "d"} {
+		b.attempt("library", urgent(name))
+	}
+	if got := b.deleted(); slices.Contains(got, "batch") {
+		t.Errorf("requests for %v, want none for the more important pod", got)
+	}
+}
+
+func TestLowerNomineeLosesItsNodeOnlyToAnEviction(t *testing.T) {
+	for _, terminating := range []bool{false, true} {
+		s := twoWays()
+		s.nodes, s.pods = s.nodes[:1], s.pods[:1]
+		if terminating {
+			s.pods[0].DeletionTimestamp = new(metav1.Now())
+		}
+		b := newPolicyBench(t, s)
+		b.nominated["n1"] = []*v1.Pod{nominatedTo("n1", pod("lower", "", 50, 500, 0))}
+		b.attempt("library", urgent("a"))
+		cleared := slices.ContainsFunc(b.client.Actions(), func(action clienttesting.Action) bool {
+			patch, ok := action.(clienttesting.PatchAction)
+			return ok && patch.GetName() == "lower"
+		})
+		if cleared == terminating {
+			t.Errorf("with a victim whose terminating is %t, cleared is %t", terminating, cleared)
+		}
 	}
 }
 
