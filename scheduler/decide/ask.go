@@ -8,7 +8,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"example.com/preemption"
-	"example.com/preemption/kube"
 )
 
 // decide brings the state in step and asks the library. It returns why the decision is
@@ -26,8 +25,6 @@ func (a *attempt) decide() (left string) {
 		}
 	}
 
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	started := time.Now()
 	if a.guard != nil {
 		a.state.objects.corrected = a.guard.budgets
@@ -100,9 +97,7 @@ func (a *attempt) ask() error {
 		if outcome == Preempts {
 			d.Node, d.Violations = r.Node.Name, r.Violations
 			for _, v := range r.Victims {
-				for _, p := range v.Pods {
-					d.Victims = append(d.Victims, kube.PodOf(p))
-				}
+				d.Victims = append(d.Victims, objectsOf(v.Pods)...)
 			}
 		}
 		diagnosable := a.only == "" && !a.options.CrossCheck && rest.listed && inTree.HasAll(rest.plugins...)

@@ -16,7 +16,7 @@ import (
 // unless the rest is protected.
 func (r *round) remainders(ctx context.Context) (rounds []*round) {
 	groups := map[fwk.EntityKey][]*v1.Pod{}
-	for _, victim := range r.victims {
+	for _, victim := range slices.Concat(r.victims, slices.DeleteFunc(slices.Clone(r.guard.gone), running)) {
 		if key, atomic := r.d.atomicGroupOf(victim); atomic {
 			groups[key] = append(groups[key], victim)
 		}

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -25,8 +26,8 @@ type attempt struct {
 	guard    *guard // nil without a policy
 	turn     turn
 
-	begunOn string // the node on which the pod's preemption has begun, if any
-	only    string // if not "", the one node to decide on
+	soFar progress // on one node, or on none
+	only  string   // if not "", the one node to decide on
 
 	decision     Decision
 	clearing     bool         // the pod's victims are still leaving
@@ -54,26 +55,52 @@ func (a *attempt) run() (*fwk.PostFilterResult, *fwk.Status) {
 		return a.shadow()
 	}
 	if a.guard != nil {
-		a.begunOn, a.clearing = a.standing()
+		a.readProgress()
 		a.pod = withoutNomination(a.pod)
 	}
 	if a.clearing {
 		a.decision.Outcome = Ineligible
 		// Naming the node keeps the nomination even if the pod's status lacks it so far.
 		waiting := fwk.NewStatus(fwk.Unschedulable, preemption.ReasonTerminating)
-		return framework.NewPostFilterResultWithNominatedNode(a.begunOn), waiting
+		return framework.NewPostFilterResultWithNominatedNode(a.soFar.nodes[0]), waiting
 	}
-	a.checkRoom(a.ctx, a.turn.preemptor, a.fitsWithout)
-	if status, _ := a.turn.preemptor.backingOff(); status != nil {
-		a.decision.Outcome, a.backedOff = Ineligible, true
+	if status := a.backOffFor(a.turn.preemptor.room); status != nil {
 		return nil, status
 	}
-	if a.begunOn != "" {
+	// If pods that somebody else has deleted make enough room, there is no rest to decide on.
+	if a.soFar.resumes() && (len(a.soFar.leaving) == 0 || !a.fitsWithout(a.soFar.leaving)) {
 		if result, status := a.resume(); !status.IsRejected() {
 			return result, status
 		}
 	}
+	if status := a.backOffFor(a.turn.preemptor.abandoned); status != nil {
+		return nil, status
+	}
 	return a.preempt()
+}
+
+// readProgress finds out how far the pod's preemption has come.
+func (a *attempt) readProgress() {
+	t := a.turn
+	if t.evicting() {
+		a.soFar.nodes, a.clearing = []string{t.round.node}, true
+		return
+	}
+	t.preemptor.room.noteNominations([]string{t.nominatedNode(a.pod)})
+	var nodes []string
+	if node := t.nodeOf(a.pod); node != "" && a.statuses.Get(node).Code() == fwk.Unschedulable {
+		nodes = []string{node}
+	}
+	a.soFar, a.clearing = a.guard.standing(t, nodes, a.fitsWithout)
+}
+
+// backOffFor checks a room, and returns the status of the back-off that ends the attempt, or nil.
+func (a *attempt) backOffFor(r *room) *fwk.Status {
+	status := a.checkRoom(a.ctx, a.turn.preemptor, r, a.fitsWithout)
+	if status != nil {
+		a.decision.Outcome, a.backedOff = Ineligible, true
+	}
+	return status
 }
 
 // preempt decides, and has the victims evicted.
@@ -108,12 +135,17 @@ func (a *attempt) end(result *fwk.PostFilterResult, status *fwk.Status) (*fwk.Po
 		a.noteOtherNodes()
 		a.endHeld(true)
 	case status.IsSuccess():
-		a.madeRoom(p, result.NominatedNodeName)
+		if a.guard == nil {
+			a.madeRoom(p, result.NominatedNodeName)
+		}
 		a.turn.end(phaseClearing, hold{})
 	case backoff != nil:
 		a.decision.HeldBy, status = []Rule{RuleBackoff}, backoff
-		if !keepsRoom && a.begunOn == "" && !a.clearing {
+		if !keepsRoom && !a.soFar.begun() && !a.clearing {
 			result = framework.NewPostFilterResultWithNominatedNode("")
+		} else if node := a.turn.nominatedNode(cmp.Or(a.decision.Pod, a.pod)); result == nil && node != "" && a.pod.Spec.NodeName == "" {
+			// Without a node the scheduler would take it from the pod's status, which may lag.
+			result = framework.NewPostFilterResultWithNominatedNode(node)
 		}
 	case a.backedOff: // the back-off has ended just now, and its phase is what has the pod tried again
 	case a.clearing:
@@ -123,7 +155,7 @@ func (a *attempt) end(result *fwk.PostFilterResult, status *fwk.Status) (*fwk.Po
 	default:
 		node := ""
 		if a.awaitsBudget { // the victims' replacements would undo the evictions so far
-			node = a.begunOn
+			node, a.guard.held.begun = a.soFar.nodes[0], true
 			a.guard.held.endBy(a.guard.now.Add(recheck))
 		} else if status.IsRejected() {
 			node = a.nodeToWaitOn()

@@ -18,6 +18,11 @@ var (
 	afterFailure = cause{time.Second, 10 * time.Second}
 	// afterRoomTaken is long, because each attempt costs evictions and is likely to end the same way.
 	afterRoomTaken = cause{10 * time.Second, 5 * time.Minute}
+	// afterRefill counts from the decision whose evictions were wasted. The preemptor has been through
+	// failures or denials since, so a shorter delay would be over already.
+	afterRefill = cause{30 * time.Second, 5 * time.Minute}
+	// afterNewcomer does not grow, because nothing has failed.
+	afterNewcomer = cause{time.Second, time.Second}
 )
 
 // longestWithRoom is the longest back-off during which a preemptor stays nominated. A nomination
@@ -39,8 +44,8 @@ type backoff struct {
 	keepsRoom bool
 }
 
-// backOff starts a back-off. The reason is for the pods' events.
-func (p *preemptor) backOff(c cause, reason string) {
+// backOff starts a back-off whose delay counts from since. The reason is for the pods' events.
+func (p *preemptor) backOff(c cause, since time.Time, reason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	b := &p.backoff
@@ -49,9 +54,10 @@ func (p *preemptor) backOff(c cause, reason string) {
 	}
 	delay := c.next(b.delays[c])
 	b.delays[c], b.keepsRoom = delay, delay <= longestWithRoom
-	b.status = fwk.NewStatus(fwk.Unschedulable, fmt.Sprintf("backing off for %v because %s", delay, reason))
+	until := since.Add(delay)
+	b.status = fwk.NewStatus(fwk.Unschedulable, fmt.Sprintf("backing off for %v because %s", time.Until(until).Round(time.Second), reason))
 	var h hold
-	h.add(RuleBackoff, time.Now().Add(delay))
+	h.add(RuleBackoff, until)
 	p.enter(phaseBackingOff, h)
 }
 

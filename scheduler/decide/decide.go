@@ -117,12 +117,13 @@ type Decider struct {
 	failures   failures
 	siblings   *siblings                 // nil without Enforce
 	nodes      corelisters.NodeLister    // nil without Enforce
+	index      podIndex                  // empty without Enforce
 	ended      <-chan struct{}           // closed when the scheduler shuts down
 	unlabelled atomic.Pointer[time.Time] // when neverEvict last ceased to match a bound pod
 
 	warnOfRoles sync.Once
 
-	mu    sync.Mutex
+	mu    sync.Mutex // held for each attempt, which may change the snapshot for a while
 	state *state
 }
 
@@ -159,12 +160,14 @@ func isDefaultPreemption(dryRun upstream.Interface) bool {
 // Preempt does what Evaluator.Preempt of kube-scheduler does, with the library
 // choosing the node.
 func (d *Decider) Preempt(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader) (*fwk.PostFilterResult, *fwk.Status) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	a := &attempt{Decider: d, ctx: ctx, cycle: cycle, pod: pod, statuses: statuses,
 		turn: d.preemptors.of(pod.UID, pod).turn(), guard: d.newGuard(pod.Namespace, corev1helpers.PodPriority(pod))}
 	result, status := a.end(a.run())
 	d.nominated(pod, result)
-	if result != nil && result.NominatedNodeName == "" {
-		d.madeRoom(a.turn.preemptor) // none: it has given it up
+	if a.guard == nil && result != nil && result.NominatedNodeName == "" {
+		a.turn.preemptor.room = nil // it has given it up
 	}
 	if d.options.Observe != nil {
 		d.options.Observe(a.decision)

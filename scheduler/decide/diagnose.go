@@ -123,7 +123,7 @@ func (d *diagnosis) heldBy(n *preemption.Node, run preemption.DryRun) ([]string,
 		pods[i] = []*v1.Pod{kube.PodOf(v.Pods[0])}
 	}
 	protection := d.guard.classify(pods)
-	for rule := RuleBackoff; rule > noRule; rule-- {
+	for rule := RuleStuck; rule > noRule; rule-- {
 		if len(protection.holds[rule].rules) == 0 {
 			continue
 		}

@@ -64,7 +64,8 @@ func (r *round) carryOut(ctx context.Context) error {
 	if r.candidate == nil { // all victims are leaving already
 		return nil
 	}
-	r.open = r.openNodes()
+	r.open, r.known = r.openNodes(), r.knownPods()
+	r.makeRoom()
 	r.running.Store(true)
 	r.owner.begin(r)
 	if !r.d.features.EnableAsyncPreemption {

@@ -2,7 +2,6 @@ package decide
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
@@ -19,14 +18,17 @@ import (
 // MinRunTime and NeverEvict. Without a policy it calls plain.
 func (d *Decider) PreemptGroup(ctx context.Context, state fwk.PodGroupCycleState, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
 	plain fwk.PodGroupPostFilterPlugin) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	root, priority := groupSpec(group)
 	t := d.preemptors.of(root.UID, group.GetUnscheduledPods()...).turn()
 	if g := d.newGuard(root.Namespace, priority); g != nil && !d.policy.Shadow {
 		result, status := g.attemptGroup(ctx, t, unnominatedGroup{group}, schedule)
 		return result, groupStatus(status)
 	}
-	d.checkRoom(ctx, t.preemptor, func(pods []*v1.Pod) bool { return d.groupFitsWithout(ctx, schedule, pods) })
-	if result, status := t.groupBackingOff(progress{}); status != nil {
+	fitsWithout := func(pods []*v1.Pod) bool { return d.groupFitsWithout(ctx, schedule, pods) }
+	if backoff := d.checkRoom(ctx, t.preemptor, t.preemptor.room, fitsWithout); backoff != nil {
+		result, status := t.giveUpRoom(backoff)
 		return result, groupStatus(status)
 	}
 	result, status := plain.PodGroupPostFilter(ctx, state, group, schedule)
@@ -56,16 +58,29 @@ func (g *guard) attemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo
 		return t.round.placement, t.awaitVictims()
 	}
 	fitsWithout := func(pods []*v1.Pod) bool { return g.d.groupFitsWithout(ctx, schedule, pods) }
-	nominations := t.nominations()
-	soFar := g.progressOn(t, nodesOf(nominations)...)
-	if soFar.evicted && fitsWithout(soFar.leaving) {
-		return nominations, t.awaitVictims()
+	p, begunOn := t.preemptor, t.placement(t.nodeOf)
+	p.room.noteNominations(nodesOf(t.placement(t.nominatedNode)))
+	soFar, waits := g.standing(t, nodesOf(begunOn), fitsWithout)
+	if waits {
+		return begunOn, t.awaitVictims()
 	}
-	g.d.checkRoom(ctx, t.preemptor, fitsWithout)
-	if result, status := t.groupBackingOff(soFar); status != nil {
-		return result, status
+	if backoff := g.d.checkRoom(ctx, p, p.room, fitsWithout); backoff != nil {
+		return t.groupBackingOff(backoff, soFar)
 	}
-	return g.preemptGroup(ctx, t, group, schedule, soFar)
+	if soFar.resumes() {
+		g = g.takingAsGone(soFar)
+		if r, status := g.resumeGroup(ctx, p, group, schedule, soFar); !status.IsRejected() {
+			return g.carryOutGroup(ctx, t, r, status, soFar)
+		}
+	}
+	if backoff := g.d.checkRoom(ctx, p, p.abandoned, fitsWithout); backoff != nil {
+		return t.groupBackingOff(backoff, soFar)
+	}
+	r, status := g.planGroup(ctx, p, group, schedule)
+	if status.IsRejected() {
+		return g.holdGroup(ctx, t, group, schedule, g.noteStuck(ctx, p, group, schedule, status), soFar)
+	}
+	return g.carryOutGroup(ctx, t, r, status, soFar)
 }
 
 func (t turn) awaitVictims() *fwk.Status {
@@ -75,9 +90,9 @@ func (t turn) awaitVictims() *fwk.Status {
 	return fwk.NewStatus(fwk.Success, "waiting for the victims to terminate")
 }
 
-func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo,
-	schedule fwk.PodGroupSchedulingFunc, soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	r, status := g.planGroup(ctx, t.preemptor, group, schedule)
+// carryOutGroup evicts the victims of a plan, unless the planning has ended in an error.
+func (g *guard) carryOutGroup(ctx context.Context, t turn, r *round, status *fwk.Status,
+	soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
 	if status.IsSuccess() {
 		if err := r.carryOut(ctx); err != nil {
 			status = fwk.AsStatus(err)
@@ -88,17 +103,22 @@ func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo
 		g.nominateGroup(ctx, t, r)
 		return r.placement, status
 	}
-	if result, backoff := t.groupBackingOff(soFar); backoff != nil {
-		return result, backoff
+	if backoff, _ := t.preemptor.backingOff(); backoff != nil {
+		return t.groupBackingOff(backoff, soFar)
 	}
-	if status.IsRejected() && soFar.begun() && g.held.rules.Has(RuleBudgets) {
+	g.d.holdBack(ctx, t, g.held, false)
+	return nil, status
+}
+
+// holdGroup ends the attempt of a group for which there is no plan.
+func (g *guard) holdGroup(ctx context.Context, t turn, group fwk.PodGroupInfo, schedule fwk.PodGroupSchedulingFunc,
+	status *fwk.Status, soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	metrics.WorkloadPreemptionAttempts.WithLabelValues(status.Code().String()).Inc()
+	if soFar.begun() && g.held.rules.Has(RuleBudgets) {
+		g.held.begun = true
 		g.held.endBy(g.now.Add(recheck))
 		g.d.holdBack(ctx, t, g.held, true) // the victims' replacements would undo the evictions so far
-		return t.nominations(), fwk.NewStatus(fwk.Success, status.Message())
-	}
-	if !status.IsRejected() {
-		g.d.holdBack(ctx, t, g.held, false)
-		return nil, status
+		return t.placement(t.nodeOf), fwk.NewStatus(fwk.Success, status.Message())
 	}
 	placement := g.placementToWaitOn(ctx, t, group, schedule)
 	g.d.holdBack(ctx, t, g.held, placement != nil)
@@ -111,29 +131,28 @@ func (g *guard) preemptGroup(ctx context.Context, t turn, group fwk.PodGroupInfo
 
 // nominateGroup takes a group that has found a placement to its next phase.
 func (g *guard) nominateGroup(ctx context.Context, t turn, r *round) {
-	nodes := nodesOf(r.placement)
-	switch {
-	case r.candidate != nil:
-		g.d.madeRoom(t.preemptor, nodes...)
+	if r.candidate != nil || len(g.progressOn(t, r.nodes()...).evicted) > 0 {
 		t.end(phaseClearing, hold{})
-	case g.progressOn(t, nodes...).evicted:
-		t.end(phaseClearing, hold{})
-	default: // as in awaitsOthers, the end of a protection may give it other victims
-		if victims, err := g.potentialVictims(ctx); err == nil {
-			g.noteEnding(g.classify(victims))
-		}
-		g.held.endBy(g.now.Add(recheck))
-		g.d.holdBack(ctx, t, g.held, true)
+		return
 	}
+	// As in awaitsOthers, the end of a protection may give it other victims.
+	if victims, err := g.potentialVictims(ctx); err == nil {
+		g.noteEnding(g.classify(victims))
+	}
+	g.held.endBy(g.now.Add(recheck))
+	g.d.holdBack(ctx, t, g.held, true)
 }
 
-// groupBackingOff returns the answer for a group that backs off. Otherwise the status is nil.
-func (t turn) groupBackingOff(soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
-	status, keepsRoom := t.preemptor.backingOff()
-	if status == nil || keepsRoom || soFar.begun() {
-		return nil, status
+// groupBackingOff returns the answer for a group that backs off. Only after a success does kube-scheduler
+// keep the nominations of all members.
+func (t turn) groupBackingOff(backoff *fwk.Status, soFar progress) (*fwk.PodGroupPostFilterResult, *fwk.Status) {
+	if _, keepsRoom := t.preemptor.backingOff(); !keepsRoom && !soFar.begun() {
+		return t.giveUpRoom(backoff)
 	}
-	return t.giveUpRoom(status)
+	if !slices.ContainsFunc(t.pods, func(pod *v1.Pod) bool { return t.nominatedNode(pod) != "" }) {
+		return nil, backoff
+	}
+	return t.placement(t.nominatedNode), fwk.NewStatus(fwk.Success, backoff.Message())
 }
 
 // giveUpRoom clears a group's nominations, if it has any. kube-scheduler does that only after a success.
@@ -175,7 +194,7 @@ func groupSpec(group fwk.PodGroupInfo) (root *metav1.ObjectMeta, priority int32)
 // beyond the budgets.
 func (g *guard) planGroup(ctx context.Context, p *preemptor, group fwk.PodGroupInfo,
 	schedule fwk.PodGroupSchedulingFunc) (*round, *fwk.Status) {
-	plan, status := g.tryGroup(ctx, p, group, schedule, nil)
+	plan, status := g.tryGroup(ctx, p, group, schedule, g.hidden.Union(g.stuck))
 	refusal := refused(status.AsError())
 	if refusal == nil {
 		return plan, status
@@ -185,7 +204,7 @@ func (g *guard) planGroup(ctx context.Context, p *preemptor, group fwk.PodGroupI
 		return nil, fwk.AsStatus(err)
 	}
 	protection := g.classify(victims)
-	hidden := sets.New[types.UID]()
+	hidden := g.hidden.Union(g.stuck)
 	for _, rules := range [][]Rule{{RuleBackoff, RuleNeverEvict, RuleMinRunTime}, {RuleBudgets}} {
 		before := len(hidden)
 		for i, pods := range victims {
@@ -213,17 +232,15 @@ func (g *guard) planGroup(ctx context.Context, p *preemptor, group fwk.PodGroupI
 // tryGroup runs kube-scheduler's group evaluator with some pods hidden from its victims.
 func (g *guard) tryGroup(ctx context.Context, p *preemptor, group fwk.PodGroupInfo,
 	schedule fwk.PodGroupSchedulingFunc, hidden sets.Set[types.UID]) (*round, *fwk.Status) {
-	snapshot := g.d.handle.MutableSnapshotSharedLister()
-	if err := snapshot.StartMutations(); err != nil {
-		return nil, fwk.AsStatus(fmt.Errorf("starting mutations: %w", err))
-	}
 	executor, r := g.executor(p)
-	result, status := upstream.NewPodGroupEvaluator(hidingHandle{g.d.handle, hidden}, executor, g.d.features).Preempt(ctx, group, schedule)
-	if err := snapshot.EndMutations(); err != nil {
+	var status *fwk.Status
+	err := g.d.without(ctx, g.gone, func() {
+		r.placement, status = upstream.NewPodGroupEvaluator(hidingHandle{g.d.handle, hidden}, executor, g.d.features).Preempt(ctx, group, schedule)
+	})
+	if err != nil {
 		r.cancel()
-		return nil, fwk.AsStatus(fmt.Errorf("ending mutations: %w", err))
+		return nil, fwk.AsStatus(err)
 	}
-	r.placement = result
 	return r, status
 }
 
@@ -235,13 +252,15 @@ func (g *guard) potentialVictims(ctx context.Context) ([][]*v1.Pod, error) {
 	}
 	var victims []*upstream.DomainVictim
 	seen := sets.New[types.UID]()
+	leftOut := g.hidden.Union(sets.New(uidsOf(g.gone)...)) // they must not use up a PDB's allowance
+	shown := func(p fwk.PodInfo) bool { return !leftOut.Has(p.GetPod().UID) }
 	for _, node := range nodes {
 		here, err := g.d.evaluator.GetVictimsOnNode(ctx, node)
 		if err != nil {
 			return nil, err
 		}
 		for _, v := range here {
-			if v.Priority() < g.priority && !seen.Has(v.Pods()[0].GetPod().UID) {
+			if v.Priority() < g.priority && !seen.Has(v.Pods()[0].GetPod().UID) && slices.ContainsFunc(v.Pods(), shown) {
 				victims = append(victims, v)
 				for _, p := range v.Pods() {
 					seen.Insert(p.GetPod().UID)

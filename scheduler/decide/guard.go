@@ -10,6 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -30,6 +31,11 @@ type guard struct {
 	orders         []preemption.Order
 	customOrders   bool
 	passedOver     map[types.UID]time.Time // until when, for victims whose eviction keeps being denied
+	stuck          sets.Set[types.UID]
+
+	// These are set for a resumed decision.
+	gone   []*v1.Pod           // the pods that it takes as gone
+	hidden sets.Set[types.UID] // the pods that a group must not choose
 
 	mu     sync.Mutex
 	held   hold     // all that stood in the way
@@ -58,7 +64,7 @@ func (d *Decider) newGuard(namespace string, priority int32) *guard {
 	} else if p.Victims == preemption.VictimsReprieve && p.MinRunTime == 0 && p.NeverEvict == nil && g.accept == nil && len(g.orders) == 0 {
 		return nil
 	}
-	g.passedOver = d.failures.passedOver(g.now)
+	g.passedOver, g.stuck = d.failures.passedOver(g.now), d.stuckPods(g.now)
 	return g
 }
 
@@ -66,7 +72,7 @@ func (d *Decider) newGuard(namespace string, priority int32) *guard {
 func (g *guard) again() *guard {
 	return &guard{d: g.d, namespace: g.namespace, priority: g.priority, now: g.now, budgetPolicy: g.budgetPolicy,
 		budgets: g.budgets, accept: g.accept, orders: g.orders, customOrders: g.customOrders, passedOver: g.passedOver,
-		runTimeEnds: map[string]time.Time{}}
+		stuck: g.stuck, gone: g.gone, hidden: g.hidden, runTimeEnds: map[string]time.Time{}}
 }
 
 // configure applies the policy, if there is one, to the library's evaluator. The map that it
@@ -85,9 +91,10 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 	if rules := g.d.policy.Eligible(g.now); rules != nil {
 		narrow(rules)
 	}
-	if len(g.passedOver) > 0 {
+	if len(g.passedOver) > 0 || len(g.stuck) > 0 {
 		narrow(func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
-			return !slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return g.passesOver(kube.PodOf(p)) })
+			pods := objectsOf(v.Pods)
+			return !slices.ContainsFunc(pods, g.passesOver) && !g.stuckVictim(pods)
 		})
 	}
 	if g.accept != nil {
@@ -101,6 +108,14 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 		}
 	}
 	return vetoes
+}
+
+func objectsOf(pods []*preemption.Pod) []*v1.Pod {
+	objects := make([]*v1.Pod, len(pods))
+	for i, p := range pods {
+		objects[i] = kube.PodOf(p)
+	}
+	return objects
 }
 
 func (g *guard) respects() bool { return g.budgetPolicy == preemption.BudgetsRespected }
@@ -156,7 +171,7 @@ func (g *guard) vetoed(status preemption.Status) []string {
 // A protection classifies potential victims by the strongest rule that protects each.
 type protection struct {
 	rules       []Rule // by victim
-	holds       [RuleBackoff + 1]hold
+	holds       [RuleStuck + 1]hold
 	runTimeEnds time.Time // the last to end
 }
 
@@ -194,6 +209,9 @@ func (g *guard) classify(victims [][]*v1.Pod) *protection {
 // ruleFor returns the strongest rule other than budgets that protects any of the pods, and when
 // that is over. A victim that is passed over counts as RuleBackoff.
 func (g *guard) ruleFor(pods []*v1.Pod) (strongest Rule, until time.Time) {
+	if g.stuckVictim(pods) {
+		return RuleStuck, time.Time{}
+	}
 	if i := slices.IndexFunc(pods, g.passesOver); i >= 0 {
 		return RuleBackoff, g.passedOver[pods[i].UID]
 	}

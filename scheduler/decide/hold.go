@@ -24,6 +24,7 @@ type hold struct {
 	watched sets.Set[*ledger.Budget] // those whose change may allow other victims
 	until   time.Time                // when the first run time, or the back-off, is over
 	behind  *v1.Pod                  // the nominee that keeps the preemptor from waiting on a node
+	begun   bool                     // the preemptor has evicted pods on the node where it waits
 }
 
 func (h *hold) add(rule Rule, until time.Time, budgets ...*ledger.Budget) {
@@ -65,6 +66,9 @@ func (g *guard) reasons(h hold) (reasons []string) {
 	}
 	if h.rules.Has(RuleBackoff) {
 		reasons = append(reasons, "Victims are passed over because admission denies their eviction")
+	}
+	if h.rules.Has(RuleStuck) {
+		reasons = append(reasons, "Victims are still terminating long after their grace period")
 	}
 	slices.Sort(reasons)
 	return slices.Compact(reasons)

@@ -6,7 +6,7 @@ import fwk "k8s.io/kube-scheduler/framework"
 // deleted, such as a rollout. Those may take an hour, and the pod has no evictions to lose.
 func (a *attempt) awaitsOthers(node string) bool {
 	began := a.turn.preemptor.turn().round != a.turn.round
-	return a.guard != nil && !began && !a.guard.progressOn(a.turn, node).evicted
+	return a.guard != nil && !began && len(a.guard.progressOn(a.turn, node).evicted) == 0
 }
 
 // noteOtherNodes finds the protections whose end may give the pod other victims. Where there are more

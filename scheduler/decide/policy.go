@@ -115,12 +115,13 @@ const (
 	RuleMinRunTime
 	RuleNeverEvict
 	RuleAccept
-	RuleBackoff // after a refused, failed or denied eviction, or after another scheduler took the room
+	RuleBackoff // after a refused, failed or denied eviction, or after the room was refilled
+	RuleStuck   // a pod in the way is still terminating long after its grace period
 )
 
-// String returns "budgets", "minRunTime", "neverEvict", "accept" or "backoff".
+// String returns "budgets", "minRunTime", "neverEvict", "accept", "backoff" or "stuck".
 func (r Rule) String() string {
-	return [...]string{"", "budgets", "minRunTime", "neverEvict", "accept", "backoff"}[r]
+	return [...]string{"", "budgets", "minRunTime", "neverEvict", "accept", "backoff", "stuck"}[r]
 }
 
 // Enforce sets the policy. It must be called once, before the informers of the handle are
@@ -133,6 +134,11 @@ func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
 	d.policy, d.ended = policy, ctx.Done()
 	d.nodes = d.handle.SharedInformerFactory().Core().V1().Nodes().Lister()
 	d.preemptors.byUID, d.failures.byUID = map[types.UID]*preemptor{}, map[types.UID]failure{}
+	pods := d.handle.SharedInformerFactory().Core().V1().Pods().Informer()
+	var err error
+	if d.index, err = newPodIndex(pods); err != nil {
+		return fmt.Errorf("indexing pods: %w", err)
+	}
 	d.join(ctx)
 	d.attach(ledger.For(ctx, d.handle.SharedInformerFactory()))
 	if policy.Budgets != preemption.BudgetsAsUpstream {
@@ -141,7 +147,6 @@ func (d *Decider) Enforce(ctx context.Context, policy Policy) error {
 		}
 	}
 	if policy.NeverEvict != nil {
-		pods := d.handle.SharedInformerFactory().Core().V1().Pods().Informer()
 		if _, err := pods.AddEventHandler(d.watchLabels(policy.NeverEvict)); err != nil {
 			return fmt.Errorf("watching labels: %w", err)
 		}

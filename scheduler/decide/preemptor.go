@@ -31,9 +31,14 @@ type preemptor struct {
 	phase phase
 	hold  hold // what ends a phase in which it is held back
 	woken bool // it has been activated in this phase
+	// lookAgain, unless it is zero, is when to check that the victims that it waits for are not stuck.
+	lookAgain time.Time
+
+	// Only attempts use these, so they need no lock. Each may be nil.
+	room      *room // the latest that it has made
+	abandoned *room // the one before that, on other nodes
 
 	round   *round   // the latest, whose victims may outlast a back-off
-	room    room     // what it has made, if anything
 	intent  Decision // in shadow mode, what the policy would have done
 	backoff backoff
 
@@ -49,7 +54,6 @@ func (p *preemptor) enter(next phase, h hold) {
 		p.logged = ""
 		return
 	}
-	p.room = nil
 	if p.since.IsZero() {
 		p.since = time.Now()
 	}
@@ -67,7 +71,14 @@ func (p *preemptor) begin(r *round) {
 	}
 }
 
-func running(pod *v1.Pod) bool { return pod.DeletionTimestamp == nil }
+func (p *preemptor) lookAgainAt(at time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lookAgain = at
+}
+
+func running(pod *v1.Pod) bool     { return pod.DeletionTimestamp == nil }
+func terminating(pod *v1.Pod) bool { return !running(pod) }
 
 // evicted ends the phase of a round that has not failed.
 func (p *preemptor) evicted(r *round) {

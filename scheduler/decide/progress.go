@@ -2,6 +2,7 @@ package decide
 
 import (
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -14,41 +15,70 @@ import (
 // A round can stop halfway, and the process that began it can end. So an attempt never assumes that
 // the last round was complete. It reads from the cluster how far the preemption has come.
 
-// A progress is how far preemption has come on the nodes that a preemptor is nominated to.
+// A progress is how far preemption has come on a preemptor's nodes.
 type progress struct {
+	nodes   []string
 	leaving []*v1.Pod // the pods that need no eviction to get out of the way
-	evicted bool      // a preemption has evicted one of them
+	evicted []*v1.Pod // those of them that a preemption has evicted
 	charged bool      // a PDB has been charged for a pod there, whose eviction was then cut off
+	// spent are the evicted and the charged pods, and the preemptor's victims there that are gone.
+	spent []*v1.Pod
 }
 
-// begun reports whether going to another node would waste something.
-func (p progress) begun() bool { return p.evicted || p.charged }
+// begun reports whether an eviction is under way on the nodes. The preemptor keeps them for that long,
+// even if it cannot go on. For longer it would keep the replacements out, and so their PDB exhausted.
+func (p progress) begun() bool { return len(p.evicted) > 0 || p.charged }
+
+// resumes reports whether going to other nodes would waste something.
+func (p progress) resumes() bool { return len(p.spent) > 0 }
 
 // progressOn reads the snapshot. That may not show the latest evictions yet, so the scheduler's
 // memory of them counts too.
-func (g *guard) progressOn(t turn, nodes ...string) (p progress) {
-	// Evicting these would not help, since their scheduler sends more. checkRoom deals with them.
-	takers, _ := g.d.newcomers(t.preemptor)
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		node, err := g.d.handle.SnapshotSharedLister().NodeInfos().Get(name)
-		if err != nil {
-			continue
-		}
-		for _, info := range node.GetPods() {
-			pod := info.GetPod()
-			own := t.round != nil && t.round.lost(pod)
-			switch {
-			case !own && corev1helpers.PodPriority(pod) >= g.priority:
-			case own || g.d.siblings.requests.evicted(pod) || !running(pod) && ledger.Preempted(pod):
-				p.leaving, p.evicted = append(p.leaving, pod), true
-			case !running(pod) || slices.Contains(takers, pod):
-				p.leaving = append(p.leaving, pod)
-			case grantedTo(pod, matching(g.budgets, pod)):
-				p.charged = true
-			}
+func (g *guard) progressOn(t turn, nodes ...string) progress {
+	p := progress{nodes: nodes}
+	for _, pod := range podsOn(g.d.nodeInfos(nodes...)...) {
+		own := t.round != nil && t.round.removes(pod)
+		switch {
+		case g.stuck.Has(pod.UID), !own && corev1helpers.PodPriority(pod) >= g.priority:
+		case own || g.d.siblings.requests.evicted(pod) || !running(pod) && ledger.Preempted(pod):
+			p.leaving, p.evicted = append(p.leaving, pod), append(p.evicted, pod)
+		case !running(pod):
+			p.leaving = append(p.leaving, pod)
+		case grantedTo(pod, matching(g.budgets, pod)):
+			p.charged, p.spent = true, append(p.spent, pod)
 		}
 	}
+	p.spent = append(p.spent, p.evicted...)
+	if made := t.preemptor.room; made.hasAny(nodes) {
+		p.spent = append(p.spent, g.d.evictedFrom(made)...)
+	}
 	return p
+}
+
+// standing returns the preemptor's progress, and whether it needs no further eviction and only has to wait.
+func (g *guard) standing(t turn, nodes []string, fitsWithout func([]*v1.Pod) bool) (soFar progress, waits bool) {
+	p := t.preemptor
+	soFar = g.progressOn(t, nodes...)
+	p.lookAgainAt(soFar.nextLook(g.now))
+	if len(soFar.evicted) == 0 {
+		return soFar, false
+	}
+	// Evicting the newcomers would not help, since more would follow. checkRoom deals with them.
+	newcomers := slices.DeleteFunc(g.d.newcomers(p, p.room), func(pod *v1.Pod) bool {
+		return slices.Contains(soFar.leaving, pod) || !slices.Contains(nodes, pod.Spec.NodeName)
+	})
+	return soFar, fitsWithout(slices.Concat(soFar.leaving, newcomers))
+}
+
+// nextLook returns when a preemptor that waits for its victims has to check whether one is stuck.
+func (p progress) nextLook(now time.Time) time.Time {
+	next := hold{until: now.Add(recheck)}
+	for _, pod := range p.leaving {
+		if terminating(pod) {
+			next.endBy(stuckFrom(pod))
+		}
+	}
+	return next.until
 }
 
 func grantedTo(pod *v1.Pod, budgets []*ledger.Budget) bool {
@@ -71,46 +101,24 @@ func (t turn) nominatedNode(pod *v1.Pod) string {
 	return pod.Status.NominatedNodeName
 }
 
+// nodeOf returns the node on which a pod's preemption may have begun, or "". A higher preemptor clears
+// the pod's nomination even if the node has capacity for both, so the last round's node counts too.
+func (t turn) nodeOf(pod *v1.Pod) string {
+	node := t.nominatedNode(pod)
+	if node == "" && t.round != nil && t.preemptor.room != nil {
+		return t.round.nodeFor(pod)
+	}
+	return node
+}
+
 // evicting reports whether the preemptor's round is still under way.
 func (t turn) evicting() bool { return t.round != nil && t.round.running.Load() }
 
-// standing returns the node on which the pod's preemption has begun, or "". If the pod needs no further
-// eviction there, it only has to wait.
-func (a *attempt) standing() (node string, waits bool) {
-	if a.turn.evicting() {
-		return a.turn.round.node, true
-	}
-	node = a.turn.nominatedNode(a.pod)
-	if node == "" || a.statuses.Get(node).Code() != fwk.Unschedulable {
-		return "", false
-	}
-	p := a.guard.progressOn(a.turn, node)
-	if !p.begun() {
-		return "", false
-	}
-	return node, p.evicted && a.fitsWithout(p.leaving)
-}
-
-// resume decides on the node where the preemption has begun, and on no other. Another node may look
-// better by now, for example because the victims' replacements have just started there.
-func (a *attempt) resume() (*fwk.PostFilterResult, *fwk.Status) {
-	here := *a
-	here.statuses, here.only, here.guard = narrowed{a.statuses, a.begunOn}, a.begunOn, a.guard.again()
-	result, status := here.preempt()
-	if status.IsRejected() {
-		a.awaitsBudget = here.guard.held.rules.Has(RuleBudgets)
-	} else {
-		a.decision, a.guard = here.decision, here.guard
-	}
-	return result, status
-}
-
-// nominations returns the placement that keeps a group's nominations as they are.
-func (t turn) nominations() *fwk.PodGroupPostFilterResult {
+// placement returns the placement that nominates each pod of a group to its node.
+func (t turn) placement(nodeOf func(*v1.Pod) string) *fwk.PodGroupPostFilterResult {
 	kept := map[types.NamespacedName]*fwk.NominatingInfo{}
 	for _, pod := range t.pods {
-		node := t.nominatedNode(pod)
-		kept[nameOf(pod)] = &fwk.NominatingInfo{NominatingMode: fwk.ModeOverride, NominatedNodeName: node}
+		kept[nameOf(pod)] = &fwk.NominatingInfo{NominatingMode: fwk.ModeOverride, NominatedNodeName: nodeOf(pod)}
 	}
 	return &fwk.PodGroupPostFilterResult{NominatingInfos: kept}
 }

@@ -69,11 +69,19 @@ func (c *checkup) visit(uid types.UID, p *preemptor) bool {
 	}
 	if !p.woken && c.over(uid, p) {
 		p.woken = true
-		for _, pod := range p.pods {
-			c.due[string(pod.UID)] = pod
-		}
+		c.activate(p)
+	}
+	if p.phase == phaseClearing && !p.lookAgain.IsZero() && !c.now.Before(p.lookAgain) {
+		p.lookAgain = time.Time{}
+		c.activate(p)
 	}
 	return true
+}
+
+func (c *checkup) activate(p *preemptor) {
+	for _, pod := range p.pods {
+		c.due[string(pod.UID)] = pod
+	}
 }
 
 // over reports whether the preemptor should be tried again.

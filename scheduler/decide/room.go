@@ -3,7 +3,9 @@ package decide
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,116 +17,171 @@ import (
 	"example.com/preemption/kube/stable/ledger"
 )
 
-// A room has the nodes on which a preemptor has preempted, and the pods that were on them then. It
-// is never modified.
-type room map[string]sets.Set[types.UID]
+// A room is the capacity that a preemptor frees on some nodes. Other pods may refill it, often the
+// victims' replacements. Evicting those is no progress, so the preemptor backs off first.
+type room struct {
+	before map[string]sets.Set[types.UID] // the nodes, with the pods that were on them at the last decision
 
-func (r room) victimsLeaving(node fwk.NodeInfo) bool {
-	return slices.ContainsFunc(node.GetPods(), func(p fwk.PodInfo) bool {
-		return r[node.Node().Name].Has(p.GetPod().UID) && ledger.Preempted(p.GetPod())
+	// These are set only under a policy.
+	victims map[types.UID]*v1.Pod // those evicted so far, and those of the last decision
+	decided time.Time
+	lapsed  bool // the preemptor has been without its nomination since
+}
+
+func (r *room) hasAny(nodes []string) bool {
+	return r != nil && slices.ContainsFunc(nodes, func(name string) bool { return r.before[name] != nil })
+}
+
+func (r *room) victimsLeaving(node fwk.NodeInfo) bool {
+	return r != nil && slices.ContainsFunc(node.GetPods(), func(p fwk.PodInfo) bool {
+		return r.before[node.Node().Name].Has(p.GetPod().UID) && ledger.Preempted(p.GetPod())
 	})
 }
 
-// madeRoom takes note that a preemptor has preempted on the nodes.
+// noteNominations is told the preemptor's nominated nodes at each attempt. The nomination cannot come
+// back without an attempt, so no lapse is missed.
+func (r *room) noteNominations(nodes []string) {
+	if r == nil {
+		return
+	}
+	for name := range r.before {
+		r.lapsed = r.lapsed || !slices.Contains(nodes, name)
+	}
+}
+
+// evictedFrom returns the victims of a room that are terminating or gone.
+func (d *Decider) evictedFrom(r *room) []*v1.Pod {
+	if r == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Collect(maps.Values(r.victims)), func(victim *v1.Pod) bool {
+		pod := d.latest(victim)
+		return pod != nil && running(pod) && !d.siblings.requests.evicted(pod)
+	})
+}
+
+// nodeInfos returns those of the nodes that the snapshot has, each once.
+func (d *Decider) nodeInfos(names ...string) (nodes []fwk.NodeInfo) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if node, err := d.handle.SnapshotSharedLister().NodeInfos().Get(name); err == nil {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+func podsOn(nodes ...fwk.NodeInfo) (pods []*v1.Pod) {
+	for _, node := range nodes {
+		for _, info := range node.GetPods() {
+			pods = append(pods, info.GetPod())
+		}
+	}
+	return pods
+}
+
+// madeRoom takes note that a preemptor without a policy has preempted on the nodes.
 func (d *Decider) madeRoom(p *preemptor, nodes ...string) {
 	if d.policy.Shadow {
 		return
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	made := room{}
-	for _, name := range nodes {
-		node, err := d.handle.SnapshotSharedLister().NodeInfos().Get(name)
-		if err != nil {
-			continue
-		}
+	made := &room{before: map[string]sets.Set[types.UID]{}}
+	for _, node := range d.nodeInfos(nodes...) {
+		name := node.Node().Name
 		// A group that only waits counts as preempting again, and a taker may have come meanwhile.
 		if p.room.victimsLeaving(node) {
-			made[name] = p.room[name]
-			continue
-		}
-		made[name] = sets.New[types.UID]()
-		for _, info := range node.GetPods() {
-			made[name].Insert(info.GetPod().UID)
+			made.before[name] = p.room.before[name]
+		} else {
+			made.before[name] = sets.New(uidsOf(podsOn(node))...)
 		}
 	}
 	p.room = made
 }
 
-// checkRoom starts a back-off if other schedulers have taken the room that the preemptor made: it
-// would fit without their new pods.
-func (d *Decider) checkRoom(ctx context.Context, p *preemptor, fitsWithout func([]*v1.Pod) bool) {
-	takers, victimsLeaving := d.newcomers(p)
-	if len(takers) == 0 || victimsLeaving || !fitsWithout(takers) {
+// makeRoom takes note of a round that begins under a policy.
+func (r *round) makeRoom() {
+	p, nodes := r.owner, r.nodes()
+	made := &room{before: map[string]sets.Set[types.UID]{}, victims: map[types.UID]*v1.Pod{}, decided: time.Now()}
+	for _, node := range r.d.nodeInfos(nodes...) {
+		made.before[node.Node().Name] = sets.New(uidsOf(slices.Concat(podsOn(node), r.guard.gone))...)
+	}
+	victims := r.victims
+	if earlier := r.d.evictedFrom(p.room); p.room.hasAny(nodes) {
+		victims = slices.Concat(earlier, victims)
+	} else if len(earlier) > 0 {
+		p.abandoned = p.room
+	}
+	for _, victim := range victims {
+		made.victims[victim.UID] = victim
+	}
+	p.room = made
+}
+
+// checkRoom starts a back-off if the room has been refilled: the preemptor would fit without its
+// victims and the newcomers, and would not without its victims alone. It returns the status of the
+// preemptor's back-off, whatever its cause, or nil if there is none.
+func (d *Decider) checkRoom(ctx context.Context, p *preemptor, r *room, fitsWithout func([]*v1.Pod) bool) *fwk.Status {
+	if status, _ := p.backingOff(); status != nil {
+		return status
+	}
+	newcomers := d.newcomers(p, r)
+	if len(newcomers) == 0 {
+		return nil
+	}
+	nodes := d.nodeInfos(slices.Collect(maps.Keys(r.before))...)
+	var victims []*v1.Pod
+	switch {
+	case r.victims == nil && slices.ContainsFunc(nodes, r.victimsLeaving):
+		return nil
+	case r.victims == nil: // without a policy the victims are not known, but they are gone
+	case len(d.evictedFrom(r)) == 0: // nothing has been wasted
+		return nil
+	default:
+		victims = slices.DeleteFunc(podsOn(nodes...), func(pod *v1.Pod) bool {
+			return r.victims[pod.UID] == nil && running(pod) || slices.Contains(newcomers, pod)
+		})
+	}
+	if !fitsWithout(slices.Concat(victims, newcomers)) || len(victims) > 0 && fitsWithout(victims) {
+		return nil
+	}
+	p.room, p.abandoned = nil, nil
+	d.backOffAfterRefill(ctx, p, r, newcomers)
+	status, _ := p.backingOff()
+	return status
+}
+
+func (d *Decider) backOffAfterRefill(ctx context.Context, p *preemptor, r *room, newcomers []*v1.Pod) {
+	own := p.turn().pods[0]
+	if i := slices.IndexFunc(newcomers, func(pod *v1.Pod) bool { return d.foreign(pod, own) }); i >= 0 {
+		taker := newcomers[i]
+		d.policy.Reports.roomTaken()
+		klog.FromContext(ctx).Info("Another scheduler has taken a preemptor's room", "pod", klog.KObj(taker))
+		p.backOff(afterRoomTaken, time.Now(), fmt.Sprintf("a pod of scheduler %s has taken the room that was made on node %s. "+
+			"Let one scheduler place all pods on that node, or add capacity.", taker.Spec.SchedulerName, taker.Spec.NodeName))
 		return
 	}
-	d.policy.Reports.roomTaken()
-	taker := takers[0]
-	klog.FromContext(ctx).Info("Another scheduler has taken a preemptor's room", "pod", klog.KObj(taker))
-	p.backOff(afterRoomTaken, fmt.Sprintf("a pod of scheduler %s has taken the room that was made on node %s.",
-		taker.Spec.SchedulerName, taker.Spec.NodeName))
+	klog.FromContext(ctx).Info("A preemptor's room has been refilled", "preemptor", klog.KObj(own), "pod", klog.KObj(newcomers[0]))
+	p.backOff(afterRefill, r.decided, fmt.Sprintf("new pods have refilled node %s after its evictions there were interrupted. "+
+		"Look in the scheduler's log for what stops them, such as a webhook, or add capacity.", newcomers[0].Spec.NodeName))
 }
 
-// newcomers returns the pods that have ignored the preemptor's nominations, and whether its victims
-// are still there. A pod of the same or a higher priority would have got the room from any scheduler.
-func (d *Decider) newcomers(p *preemptor) (pods []*v1.Pod, victimsLeaving bool) {
-	p.mu.Lock()
-	made, own := p.room, p.pods
-	p.mu.Unlock()
-	for name, before := range made {
-		node, err := d.handle.SnapshotSharedLister().NodeInfos().Get(name)
-		if err != nil {
-			continue
-		}
-		victimsLeaving = victimsLeaving || made.victimsLeaving(node)
-		for _, info := range node.GetPods() {
-			other := info.GetPod()
-			ours := other.Spec.SchedulerName == own[0].Spec.SchedulerName || d.siblings.serve(other.Spec.SchedulerName)
-			if !before.Has(other.UID) && !ours && corev1helpers.PodPriority(other) < corev1helpers.PodPriority(own[0]) {
-				pods = append(pods, other)
-			}
+// newcomers returns the lower pods that have come to a room without regard for the preemptor. That is,
+// another scheduler has placed them, or the nomination had lapsed. A pod of the same or a higher priority
+// would have got the room from any scheduler.
+func (d *Decider) newcomers(p *preemptor, r *room) (pods []*v1.Pod) {
+	if r == nil {
+		return nil
+	}
+	own := p.turn().pods[0]
+	for _, pod := range podsOn(d.nodeInfos(slices.Collect(maps.Keys(r.before))...)...) {
+		isNew := !r.before[pod.Spec.NodeName].Has(pod.UID)
+		if isNew && (r.lapsed || d.foreign(pod, own)) && corev1helpers.PodPriority(pod) < corev1helpers.PodPriority(own) {
+			pods = append(pods, pod)
 		}
 	}
-	return pods, victimsLeaving
+	return pods
 }
 
-// fitsWithout reports whether the pod would be feasible without these pods, which are on one node.
-func (a *attempt) fitsWithout(pods []*v1.Pod) bool {
-	info, err := a.handle.SnapshotSharedLister().NodeInfos().Get(pods[0].Spec.NodeName)
-	if err != nil {
-		return false
-	}
-	cycle, node := a.cycle.Clone(), info.Snapshot()
-	for _, p := range info.GetPods() {
-		if !slices.Contains(pods, p.GetPod()) {
-			continue
-		}
-		if err := node.RemovePod(klog.FromContext(a.ctx), p.GetPod()); err != nil {
-			return false
-		}
-		if status := a.handle.RunPreFilterExtensionRemovePod(a.ctx, cycle, a.pod, p, node); !status.IsSuccess() {
-			return false
-		}
-	}
-	return a.handle.RunFilterPluginsWithNominatedPods(a.ctx, cycle, a.pod, node).IsSuccess()
-}
-
-// groupFitsWithout is fitsWithout for a pod group.
-func (d *Decider) groupFitsWithout(ctx context.Context, schedule fwk.PodGroupSchedulingFunc, pods []*v1.Pod) bool {
-	snapshot := d.handle.MutableSnapshotSharedLister()
-	if err := snapshot.StartMutations(); err != nil {
-		return false
-	}
-	defer func() {
-		if err := snapshot.EndMutations(); err != nil {
-			klog.FromContext(ctx).Error(err, "The snapshot cannot be restored")
-		}
-	}()
-	for _, pod := range pods {
-		if err := snapshot.RemovePod(klog.FromContext(ctx), pod, pod.Spec.NodeName); err != nil {
-			return false
-		}
-	}
-	_, status := schedule(ctx)
-	return status.IsSuccess()
+// foreign reports whether a pod is placed by a scheduler that ignores the preemptor's nomination.
+func (d *Decider) foreign(pod, preemptor *v1.Pod) bool {
+	return pod.Spec.SchedulerName != preemptor.Spec.SchedulerName && !d.siblings.serve(pod.Spec.SchedulerName)
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
@@ -43,8 +45,9 @@ type round struct {
 	running     atomic.Bool
 
 	// These are set before it runs.
-	open      map[*v1.Pod]string // see openNodes
-	shadow    *comparison        // nil unless the policy is a shadow
+	open      map[*v1.Pod]string             // see openNodes
+	known     map[string]sets.Set[types.UID] // see knownPods
+	shadow    *comparison                    // nil unless the policy is a shadow
 	candidate upstream.Candidate
 	preemptor upstream.ExecutorPreemptor
 
@@ -182,6 +185,12 @@ func (r *round) lost(victim *v1.Pod) bool {
 	return evicted
 }
 
+// removes reports whether the round has taken a pod of the snapshot off its node. A victim that only had
+// its binding stopped may come back to the node, and is then another object of the same UID.
+func (r *round) removes(pod *v1.Pod) bool {
+	return r.lost(pod) && (terminating(pod) || slices.Contains(r.victims, pod) || r.d.siblings.requests.evicted(pod))
+}
+
 // asUpstream is the executor's own eviction.
 func (r *round) asUpstream(ctx context.Context, victim *v1.Pod) (ledger.Outcome, error) {
 	inMemory, err := r.d.evictions.evict(ctx, r.candidate, r.preemptor, victim, r.d.evaluator.PluginName)
@@ -249,10 +258,11 @@ func (r *round) end(ctx context.Context) {
 	case r.guard != nil:
 		// At once the preemptor would decide on the same cached objects, so it backs off. The delay grows
 		// only if nothing has changed: a long one costs the nomination, and replacements refill the node.
+		// Replacements are not evicted at this pace, because checkRoom has a delay of its own for them.
 		if r.passedOver.Load() || slices.ContainsFunc(r.victims, r.lost) {
 			r.owner.startOver(afterFailure)
 		}
-		r.owner.backOff(delay, reason)
+		r.owner.backOff(delay, time.Now(), reason)
 		logger.Info("The preemptor backs off")
 	}
 }
@@ -266,6 +276,8 @@ func (r *round) explain(stop error) (_ EvictionResult, delay cause, reason strin
 		return EvictionRefused, afterFailure, "an eviction was refused: " + late.Error()
 	case errors.Is(stop, errClosed):
 		return "", afterFailure, "its node has been cordoned or tainted."
+	case errors.Is(stop, errNewcomer):
+		return "", afterNewcomer, "another pod has claimed capacity on its node."
 	case errors.Is(stop, errDeadline) && slices.ContainsFunc(r.victims, r.lost): // they are slow, but they work
 		return "", afterFailure, "its evictions take too long for one attempt."
 	case r.guard != nil && throttled(stop):

@@ -70,7 +70,7 @@ func (r guardedDryRun) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleS
 
 	// Protected victims are let in rule by rule, only to learn which rule is in the way.
 	var status *fwk.Status
-	for rule := noRule; rule <= RuleBackoff; rule++ {
+	for rule := noRule; rule <= RuleStuck; rule++ {
 		if rule != noRule && len(p.holds[rule].rules) == 0 {
 			continue
 		}

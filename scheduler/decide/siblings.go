@@ -39,14 +39,14 @@ func (s *siblings) serve(schedulerName string) bool {
 	return s.byProfile[schedulerName] != nil
 }
 
-// waiters returns the pods that are nominated only to wait.
+// waiters returns the pods that are nominated only to wait, and have evicted nobody there.
 func (s *siblings) waiters() sets.Set[types.UID] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	waiters := sets.New[types.UID]()
 	for _, d := range s.byProfile {
 		d.preemptors.sweep(func(_ types.UID, p *preemptor) bool {
-			if p.phase == phaseWaiting {
+			if p.phase == phaseWaiting && !p.hold.begun {
 				waiters.Insert(uidsOf(p.pods)...)
 			}
 			return true

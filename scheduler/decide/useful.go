@@ -6,13 +6,25 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/klog/v2"
 )
 
 var (
 	errAbandoned = errors.New("the preemptor needs no more evictions from this scheduler")
 	errClosed    = errors.New("the preemptor's node has been cordoned or tainted")
+	errNewcomer  = errors.New("another pod has claimed capacity on the preemptor's node")
 )
+
+// nodes returns the nodes that the round clears.
+func (r *round) nodes() []string {
+	if r.placement == nil {
+		return []string{r.node}
+	}
+	return nodesOf(r.placement)
+}
 
 // nodeFor returns the node that the round clears for one of the preemptor's pods, or "".
 func (r *round) nodeFor(pod *v1.Pod) string {
@@ -38,6 +50,39 @@ func (r *round) openNodes() map[*v1.Pod]string {
 	return open
 }
 
+// knownPods returns, for each of the round's nodes, the pods that its decision has taken into account.
+func (r *round) knownPods() map[string]sets.Set[types.UID] {
+	known, own := map[string]sets.Set[types.UID]{}, slices.Collect(maps.Values(r.preemptor.Pods()))
+	for _, node := range r.d.nodeInfos(r.nodes()...) {
+		name := node.Node().Name
+		pods := podsOn(node)
+		for _, nominee := range r.d.handle.NominatedPodsForNode(name) {
+			pods = append(pods, nominee.GetPod())
+		}
+		for _, pod := range r.d.index.claiming(name) {
+			if pod.Spec.NodeName == "" { // its status may show a nomination that has ended
+				pods = append(pods, pod)
+			}
+		}
+		known[name] = sets.New(uidsOf(slices.Concat(pods, r.guard.gone, own))...)
+	}
+	return known
+}
+
+// overtaken reports whether a pod that need not leave room for the preemptor has been bound or nominated
+// to one of its nodes since the decision. Only the filters can tell whether the preemptor still fits, and
+// they run only in the scheduling cycle. So the round stops, and the next attempt resumes it if it does.
+func (r *round) overtaken(own *v1.Pod) bool {
+	for node, known := range r.known {
+		for _, pod := range r.d.index.claiming(node) {
+			if !known.Has(pod.UID) && (corev1helpers.PodPriority(pod) > r.guard.priority || r.d.foreign(pod, own)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // closedTo reports whether a cordon or a taint keeps the pod off the node.
 func closedTo(pod *v1.Pod, node *v1.Node) bool {
 	repels := func(taint v1.Taint) bool {
@@ -59,13 +104,17 @@ func (r *round) useless() error {
 	default:
 	}
 	needsRoom := func(pod *v1.Pod) bool { return r.d.pending(pod) && !r.d.binding(pod) }
-	if !slices.ContainsFunc(slices.Collect(maps.Values(r.preemptor.Pods())), needsRoom) {
+	own := slices.Collect(maps.Values(r.preemptor.Pods()))
+	if !slices.ContainsFunc(own, needsRoom) {
 		return errAbandoned
 	}
 	for pod, name := range r.open {
 		if node, err := r.d.nodes.Get(name); err == nil && closedTo(pod, node) {
 			return errClosed
 		}
+	}
+	if r.overtaken(own[0]) {
+		return errNewcomer
 	}
 	return nil
 }

@@ -37,11 +37,11 @@ var (
 	}, []string{"profile"})
 	heldBack = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "held_back_total", StabilityLevel: metrics.ALPHA,
-		Help: "Attempts of single pods that a rule kept from preempting: budgets, minRunTime, neverEvict, accept or backoff.",
+		Help: "Attempts of single pods that a rule kept from preempting: budgets, minRunTime, neverEvict, accept, backoff or stuck.",
 	}, []string{"profile", "rule"})
 	heldBackPods = metrics.NewGaugeVec(&metrics.GaugeOpts{
 		Subsystem: subsystem, Name: "held_back_pods", StabilityLevel: metrics.ALPHA,
-		Help: "Pods that are pending because their victims are protected, or because they back off.",
+		Help: "Pods that are pending because their victims are protected or stuck, or because they back off.",
 	}, []string{"profile"})
 	oldestHeldBack = metrics.NewGaugeVec(&metrics.GaugeOpts{
 		Subsystem: subsystem, Name: "held_back_oldest_seconds", StabilityLevel: metrics.ALPHA,
@@ -88,7 +88,7 @@ func newObserver(profile string) observer {
 	for _, result := range []decide.Agreement{decide.Agreed, decide.Refused, decide.Differs, decide.Worse} {
 		agreement.WithLabelValues(profile, result.String())
 	}
-	for rule := decide.RuleBudgets; rule <= decide.RuleBackoff; rule++ {
+	for rule := decide.RuleBudgets; rule <= decide.RuleStuck; rule++ {
 		heldBack.WithLabelValues(profile, rule.String())
 	}
 	for rule := decide.RuleBudgets; rule <= decide.RuleNeverEvict; rule++ {

@@ -300,6 +300,7 @@ func TestVictimThatHasFailedGoesFirst(t *testing.T) {
 	b.deleted()
 	refill := ready(pod("refill", "n1", 20, 1000, 1), "web") // more important, so that it would go first
 	b.replacePods(s.nodes, s.pods[2], s.pods[3], refill)
+	b.nominated["n1"] = []*v1.Pod{urgent("a")} // or it would back off for the refill
 	b.afterBackoff("library", urgent("a"))
 	if got := b.requests(); got != "create web-2" {
 		t.Errorf("requests %q, want only one for web-2", got)

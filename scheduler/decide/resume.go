@@ -1,0 +1,211 @@
+package decide
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
+	fwk "k8s.io/kube-scheduler/framework"
+	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+)
+
+// A resumed decision finishes the nodes on which a preemption has begun. Other nodes may look better by
+// now, for example because the victims' replacements have just started there, but moving would waste the
+// evictions so far. So the preemptor moves only if the rest has become costlier than a new start. That
+// can happen because a nomination does not hold against a higher pod.
+
+// A cost is what the running victims of a decision cost, by the two criteria that justify a move.
+type cost struct {
+	violations int
+	priority   int32 // the highest
+}
+
+func highestPriority(pods []*v1.Pod) int32 {
+	highest := int32(math.MinInt32)
+	for _, pod := range pods {
+		highest = max(highest, corev1helpers.PodPriority(pod))
+	}
+	return highest
+}
+
+func costOf(victims []*v1.Pod, violations int) cost {
+	return cost{violations, highestPriority(slices.DeleteFunc(slices.Clone(victims), terminating))}
+}
+
+// staysAnyway reports whether the rest is so cheap that no other node can justify a move.
+func (p progress) staysAnyway(rest cost) bool {
+	return rest.violations == 0 && rest.priority <= highestPriority(p.spent)
+}
+
+// moves reports whether starting elsewhere saves violations, or spares a pod that is more important than
+// both the victims so far and those elsewhere.
+func (p progress) moves(rest, elsewhere cost) bool {
+	if rest.violations != elsewhere.violations {
+		return elsewhere.violations < rest.violations
+	}
+	return rest.priority > max(highestPriority(p.spent), elsewhere.priority)
+}
+
+// takingAsGone returns a guard for a decision that takes the leaving pods as gone. As potential victims
+// they could be reprieved, and running pods evicted in their place.
+func (g *guard) takingAsGone(soFar progress) *guard {
+	resumed := g.again()
+	resumed.gone = soFar.leaving
+	if g.accept == nil {
+		return resumed
+	}
+	// A limit such as VictimsPerOwner has to count the victims so far.
+	resumed.accept = func(preemptor *preemption.Pod, n *preemption.Node, rest []*preemption.Victim) preemption.Status {
+		victims := slices.Clone(rest)
+		for _, object := range soFar.evicted {
+			pod, err := kube.Pod(object, nil)
+			if err != nil {
+				return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"Accept cannot be asked: " + err.Error()}}
+			}
+			victims = append(victims, preemption.NewPodVictim(pod, n))
+		}
+		return g.accept(preemptor, n, victims)
+	}
+	return resumed
+}
+
+// resume preempts on the node where the preemption has begun, or on one that justifies a move.
+func (a *attempt) resume() (result *fwk.PostFilterResult, status *fwk.Status) {
+	var last *attempt
+	if node := a.cheaperNode(); node != "" {
+		last = a.on(node)
+		result, status = last.preempt()
+	}
+	if last == nil || status.IsRejected() {
+		if err := a.onOwnNode(func(here *attempt) {
+			last = here
+			result, status = here.preempt()
+		}); err != nil {
+			return nil, fwk.AsStatus(err)
+		}
+	}
+	if status.IsRejected() {
+		a.awaitsBudget = a.soFar.begun() && last.guard.held.rules.Has(RuleBudgets)
+	} else {
+		a.decision, a.guard = last.decision, last.guard
+	}
+	return result, status
+}
+
+// on returns a copy of the attempt that decides on one node, or on all if that is "".
+func (a *attempt) on(node string) *attempt {
+	next := *a
+	next.only, next.guard = node, a.guard.again()
+	if node != "" {
+		next.statuses = narrowed{a.statuses, node}
+	}
+	return &next
+}
+
+// onOwnNode calls do with an attempt on the node where the preemption has begun, while the leaving pods
+// are gone from it.
+func (a *attempt) onOwnNode(do func(here *attempt)) (err error) {
+	here := a.on(a.soFar.nodes[0])
+	if len(a.soFar.leaving) == 0 {
+		do(here)
+		return nil
+	}
+	here.guard = a.guard.takingAsGone(a.soFar)
+	if here.cycle, _, err = a.nodeWithout(a.soFar.leaving); err != nil {
+		return err
+	}
+	return a.without(a.ctx, a.soFar.leaving, func() { do(here) })
+}
+
+// cheaperNode returns the node that the pod should move to, or "".
+func (a *attempt) cheaperNode() string {
+	var own string
+	var rest cost
+	err := a.onOwnNode(func(here *attempt) { own, rest = here.estimate() })
+	if err != nil || own == "" || a.soFar.staysAnyway(rest) { // resume meets the error again
+		return ""
+	}
+	if node, elsewhere := a.on("").estimate(); node != "" && node != own && a.soFar.moves(rest, elsewhere) {
+		return node
+	}
+	return ""
+}
+
+// estimate returns the node that the attempt would choose, or "", and its cost. It evicts nobody, and
+// asks no extender.
+func (a *attempt) estimate() (string, cost) {
+	if left := a.decide(); left == "" {
+		return a.decision.Node, costOf(a.decision.Victims, a.decision.Violations)
+	}
+	e := a.guard.evaluator(a.pod, a.evictions.executor)
+	nodes, err := a.statuses.NodesForStatusCode(a.handle.SnapshotSharedLister().NodeInfos(), fwk.Unschedulable)
+	if err != nil || len(nodes) == 0 {
+		return "", cost{}
+	}
+	pdbs, _ := e.PdbLister.List(labels.Everything()) // listers of informers do not fail
+	offset, count := e.GetOffsetAndNumCandidates(int32(len(nodes)))
+	// A node that fails is no candidate, as in the search itself.
+	candidates, _, _ := e.DryRunPreemption(a.ctx, a.cycle, a.pod, nodes, pdbs, offset, count)
+	best := e.SelectCandidate(a.ctx, candidates)
+	if best == nil {
+		return "", cost{}
+	}
+	return best.Name(), costOf(best.Victims().Pods, int(best.Victims().NumPDBViolations))
+}
+
+// resumeGroup is resume for a pod group, and returns what planGroup does. kube-scheduler places a member
+// on its nominated node if any victims make that feasible. So the only way to see another placement is to
+// hide the victims on that node.
+func (g *guard) resumeGroup(ctx context.Context, p *preemptor, group fwk.PodGroupInfo,
+	schedule fwk.PodGroupSchedulingFunc, soFar progress) (*round, *fwk.Status) {
+	nodes, err := g.d.handle.SnapshotSharedLister().NodeInfos().List()
+	if err != nil {
+		return nil, fwk.AsStatus(err)
+	}
+	planOn := func(allowed func(node string) bool) (*round, *fwk.Status) {
+		narrow := g.again()
+		narrow.hidden = sets.New[types.UID]()
+		for _, node := range nodes {
+			if !allowed(node.Node().Name) {
+				narrow.hidden.Insert(uidsOf(podsOn(node))...)
+			}
+		}
+		return narrow.planGroup(ctx, p, group, schedule)
+	}
+	own := sets.New(soFar.nodes...)
+	rest, status := planOn(own.Has)
+	if !status.IsSuccess() || soFar.staysAnyway(g.costOf(rest.candidate)) {
+		return rest, status
+	}
+	rest.cancel() // its victims must not count against the PDBs of the other plan
+	unfinished := sets.New[string]()
+	for _, victim := range rest.victims {
+		unfinished.Insert(victim.Spec.NodeName)
+	}
+	if elsewhere, status := planOn(func(node string) bool { return !unfinished.Has(node) }); status.IsSuccess() {
+		if soFar.moves(g.costOf(rest.candidate), g.costOf(elsewhere.candidate)) {
+			return elsewhere, status
+		}
+		elsewhere.cancel()
+	}
+	return planOn(own.Has)
+}
+
+// costOf takes a group's candidate, which is nil if no victim runs.
+func (g *guard) costOf(c upstream.Candidate) cost {
+	switch {
+	case c == nil:
+		return costOf(nil, 0)
+	case g.budgets != nil:
+		return costOf(c.Victims().Pods, g.budgets.Violations(c.Victims().Pods))
+	}
+	return costOf(c.Victims().Pods, int(c.Victims().NumPDBViolations))
+}

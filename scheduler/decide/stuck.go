@@ -1,0 +1,57 @@
+package decide
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	fwk "k8s.io/kube-scheduler/framework"
+)
+
+// overdue is how long a pod may outlast its grace period before no preemptor waits for it any more. A
+// kubelet needs a few seconds. After that a finalizer or a broken node may hold the pod for ever.
+const overdue = 30 * time.Second
+
+// stuckFrom returns when a terminating pod becomes stuck. Its deletion timestamp is the end of its grace
+// period.
+func stuckFrom(pod *v1.Pod) time.Time { return pod.DeletionTimestamp.Add(overdue) }
+
+func (d *Decider) stuckPods(now time.Time) sets.Set[types.UID] {
+	stuck := sets.New[types.UID]()
+	for _, pod := range d.index.terminating() {
+		if !now.Before(stuckFrom(pod)) {
+			stuck.Insert(pod.UID)
+		}
+	}
+	return stuck
+}
+
+// stuckVictim reports whether choosing the victim would only mean waiting for a stuck pod. A stuck member
+// does not shield the running pods of its group.
+func (g *guard) stuckVictim(pods []*v1.Pod) bool {
+	isStuck := func(pod *v1.Pod) bool { return g.stuck.Has(pod.UID) }
+	return slices.ContainsFunc(pods, isStuck) && !slices.ContainsFunc(pods, running)
+}
+
+// noteStuck finds out whether stuck pods are what keeps a group from preempting, and returns the status
+// that says so if they are.
+func (g *guard) noteStuck(ctx context.Context, p *preemptor, group fwk.PodGroupInfo,
+	schedule fwk.PodGroupSchedulingFunc, rejected *fwk.Status) *fwk.Status {
+	if len(g.stuck) == 0 {
+		return rejected
+	}
+	later := g.again()
+	later.stuck = nil
+	plan, status := later.planGroup(ctx, p, group, schedule)
+	if !status.IsSuccess() {
+		return rejected
+	}
+	plan.cancel()
+	var h hold
+	h.add(RuleStuck, time.Time{})
+	why := refusal{reasons: g.note(h)}
+	return fwk.NewStatus(fwk.Unschedulable, why.Error())
+}
