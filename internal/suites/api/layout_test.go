@@ -47,7 +47,7 @@ var layers = []struct{ name, patterns string }{
 	{"decision", "evaluator.go query.go awaited.go pack.go result.go examination.go"},
 	{"engine", "engine*.go"},
 	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
-	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go"},
+	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go inturn.go"},
 }
 
 // layerOf returns the index of a file's layer, or -1.
