@@ -95,7 +95,7 @@ func (a *attempt) ask() error {
 		d := &a.decision
 		d.Outcome, d.Nodes, d.FilterRuns = outcome, len(a.state.cluster.Nodes()), rest.runs
 		if outcome == Preempts {
-			d.Node, d.Violations = r.Node.Name, r.Violations
+			d.Node, d.Violations, a.step = r.Node.Name, r.Violations, a.stepOf(r)
 			for _, v := range r.Victims {
 				d.Victims = append(d.Victims, objectsOf(v.Pods)...)
 			}

@@ -30,6 +30,7 @@ type attempt struct {
 	only  string   // if not "", the one node to decide on
 
 	decision     Decision
+	step         *step        // nil unless some of the decision's victims wait their turn
 	clearing     bool         // the pod's victims are still leaving
 	backedOff    bool         // it has ended at a back-off
 	awaitsBudget bool         // a PDB keeps the pod from going on where it has begun
@@ -106,6 +107,9 @@ func (a *attempt) backOffFor(r *room) *fwk.Status {
 // preempt decides, and has the victims evicted.
 func (a *attempt) preempt() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decision.Reason = a.decide()
+	if a.step.onlyWaits() {
+		return nil, nil // end has the answer
+	}
 	if a.decision.Outcome == Preempts {
 		if result, status, admitted := a.evict(); admitted {
 			return result, status
@@ -131,6 +135,8 @@ func (a *attempt) end(result *fwk.PostFilterResult, status *fwk.Status) (*fwk.Po
 	p := a.turn.preemptor
 	backoff, keepsRoom := p.backingOff()
 	switch {
+	case a.step.onlyWaits():
+		return a.awaitTurn()
 	case status.IsSuccess() && a.awaitsOthers(result.NominatedNodeName):
 		a.noteOtherNodes()
 		a.endHeld(true)
@@ -207,7 +213,7 @@ func (a *attempt) evict() (result *fwk.PostFilterResult, status *fwk.Status, adm
 		}
 	}
 	started := time.Now()
-	c := &check{Interface: a.evaluator.Interface, d: a.Decider, owner: a.turn.preemptor, guard: a.guard, want: decision}
+	c := &check{Interface: a.evaluator.Interface, d: a.Decider, owner: a.turn.preemptor, guard: a.guard, want: decision, step: a.step}
 	e := a.plain()
 	if a.guard != nil {
 		executor := a.handOver(func(chosen upstream.Candidate, preemptor upstream.ExecutorPreemptor) error {

@@ -60,6 +60,7 @@ type check struct {
 	owner       *preemptor
 	guard       *guard // nil without a policy
 	want        *Decision
+	step        *step // the part of it to carry out, or nil for all
 	agreement   Agreement
 	found       string
 	reservation *ledger.Reservation
@@ -91,9 +92,14 @@ func (c *check) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, p
 		return nil, 0, fwk.NewStatus(fwk.Unschedulable, "the choice of the node does not hold")
 	case c.guard == nil:
 		c.reservation, _ = c.d.evictions.reserve(victims, false)
+	case c.step != nil:
+		victims, violations = c.step.victims, c.guard.budgets.Violations(c.step.victims)
 	}
 	c.round = c.d.newRound(c.guard, c.owner, victims, c.reservation)
 	c.round.node = c.want.Node
+	if c.step != nil {
+		c.round.planned = c.want.Victims
+	}
 	if c.guard == nil { // kube-scheduler's executor carries it out
 		c.owner.begin(c.round)
 	}
@@ -136,8 +142,12 @@ func (c *check) confirm(ctx context.Context, cycle fwk.CycleState, preemptor *v1
 	if status := c.d.handle.RunFilterPluginsWithNominatedPods(ctx, cycle, preemptor, node); !status.IsSuccess() {
 		return status
 	}
+	victims := c.want.Victims
+	if c.step != nil {
+		victims = c.step.victims
+	}
 	var err error
-	c.reservation, err = c.guard.admit(c.want.Victims)
+	c.reservation, err = c.guard.admit(victims)
 	return fwk.AsStatus(err)
 }
 

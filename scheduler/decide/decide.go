@@ -28,27 +28,30 @@
 //	         ├─ its victims are leaving ────────────────────────────► clearing
 //	         ├─ victims are admitted ────────► evicting ─┬─ done ────► clearing
 //	         │                                           └─ stopped ─┐
-//	         └─ another scheduler took the room ─────────────────────┴► backing off
+//	         └─ its room has been refilled ──────────────────────────┴► backing off
 //
 //	state        room             PDB allowance  ends when                     lasts at most
 //	idle         none             none           the cluster changes
 //	held         none             none           the protection may have       as the protection
 //	                                             ended
 //	waiting      nominated        the evicted    the protection may have       30 s, then again
-//	                                             ended
+//	                                             ended, or it is its turn
 //	evicting     nominated        all victims'   all are evicted; at a         30 s + 0.1 s a victim,
 //	                                             refusal or failure; when      and the last request
-//	                                             evictions no longer help
-//	clearing     nominated        the evicted    the victims are gone          their grace period
+//	                                             evictions may no longer help
+//	clearing     nominated        the evicted    the victims are gone, or      their grace period
+//	                                             one is stuck                  and 30 s
 //	backing off  nominated for    the evicted    the delay is over             10 s; 5 min if the room
-//	             delays to 4 s                                                 was taken
+//	             delays to 4 s                                                 was refilled
 //
 // A round is the evictions of one decision. It is ordinary for a round to stop halfway, so the states
 // only say when to try again. What to do then, each attempt reads from the cluster:
 //
 //   - If the preemptor fits on its nominated node once the terminating victims are gone, it waits.
-//     If it does not, it decides on that node alone, and on all nodes only if that fails.
-//   - A round that has evicted anybody resets the back-off, so the preemptor stays nominated.
+//     If it does not, it takes them as gone and decides on the rest. It leaves the node only if that
+//     fails, or if the rest has become costlier than starting elsewhere.
+//   - A round that has evicted anybody resets the back-off, so the preemptor stays nominated. But
+//     evicting a replacement is no progress: each refill of the room starts a longer delay.
 //   - Rounds that share a victim take turns, and a request that has been sent is awaited.
 //   - The preemptor stays in the scheduling queue during its round, so it can take another node.
 //

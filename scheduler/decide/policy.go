@@ -24,6 +24,10 @@ type Policy struct {
 	// ViolateBudgetsFromPriority, if not nil, is the lowest priority of the preemptors for which
 	// respected budgets are only counted exactly.
 	ViolateBudgetsFromPriority *int32
+	// EvictInTurn, if positive, has a single preemptor that may violate PDBs evict only as fast as they
+	// allow. It stops waiting for a PDB when it is that old, or when the PDB has allowed nothing for that
+	// long. It has no effect while budgets are as upstream. See [preemption.Cluster.InTurn].
+	EvictInTurn time.Duration
 	// MinRunTime protects pods for so long after their start, or after their binding until the
 	// kubelet reports a start.
 	MinRunTime time.Duration

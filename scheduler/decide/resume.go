@@ -95,7 +95,7 @@ func (a *attempt) resume() (result *fwk.PostFilterResult, status *fwk.Status) {
 	if status.IsRejected() {
 		a.awaitsBudget = a.soFar.begun() && last.guard.held.rules.Has(RuleBudgets)
 	} else {
-		a.decision, a.guard = last.decision, last.guard
+		a.decision, a.step, a.guard = last.decision, last.step, last.guard
 	}
 	return result, status
 }

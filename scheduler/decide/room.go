@@ -104,7 +104,7 @@ func (r *round) makeRoom() {
 	for _, node := range r.d.nodeInfos(nodes...) {
 		made.before[node.Node().Name] = sets.New(uidsOf(slices.Concat(podsOn(node), r.guard.gone))...)
 	}
-	victims := r.victims
+	victims := slices.Concat(r.victims, r.planned)
 	if earlier := r.d.evictedFrom(p.room); p.room.hasAny(nodes) {
 		victims = slices.Concat(earlier, victims)
 	} else if len(earlier) > 0 {

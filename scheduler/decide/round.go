@@ -37,6 +37,7 @@ type round struct {
 	guard       *guard     // nil: as kube-scheduler, without a deadline or a back-off
 	owner       *preemptor // nil for the rest of an atomic group, which is evicted for nobody
 	victims     []*v1.Pod
+	planned     []*v1.Pod           // all victims of the decision, or nil if none of them waits its turn
 	reservation *ledger.Reservation // nil if no profile tracks budgets
 	node        string
 	placement   *fwk.PodGroupPostFilterResult // a group's, in the place of node

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	configv1 "k8s.io/kube-scheduler/config/v1"
+	"k8s.io/kubernetes/pkg/apis/scheduling"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/validation"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
@@ -45,6 +46,9 @@ type Args struct {
 	// ViolateBudgetsFromPriority lets preemptors of this priority and above treat
 	// Respected as Exact. Nil, the default, lets none.
 	ViolateBudgetsFromPriority *int32 `json:"violateBudgetsFromPriority,omitempty"`
+	// EvictInTurn has a preemptor that may violate PDBs evict only as fast as they allow, until it is
+	// so old, such as "5m". Then it evicts the rest at once. It is off by default.
+	EvictInTurn string `json:"evictInTurn,omitempty"`
 	// Victims says how victims are chosen on a node: greedily as in kube-scheduler
 	// (Reprieve, the default), or as the best of all sets (Best).
 	Victims string `json:"victims,omitempty"`
@@ -103,7 +107,7 @@ func parseArgs(in runtime.Object) (*Args, error) {
 	return args, args.validate()
 }
 
-const validArgs = "the arguments are budgets, violateBudgetsFromPriority (a number), victims, minRunTime, " +
+const validArgs = "the arguments are budgets, violateBudgetsFromPriority (a number), evictInTurn, victims, minRunTime, " +
 	"neverEvict (with matchLabels or matchExpressions), sparePinned and shadow (true or false), nodes, crossCheck, " +
 	"minCandidateNodesPercentage and minCandidateNodesAbsolute"
 
@@ -181,6 +185,9 @@ func (a *Args) policy() (p decide.Policy, wrong field.ErrorList) {
 	if p.MinRunTime, err = time.ParseDuration(cmp.Or(a.MinRunTime, "0")); err != nil || p.MinRunTime < 0 {
 		wrong = append(wrong, field.Invalid(path.Child("minRunTime"), a.MinRunTime, "must be a duration of zero or more, such as 90s or 10m"))
 	}
+	if p.EvictInTurn, err = a.evictInTurn(); err != nil {
+		wrong = append(wrong, field.Invalid(path.Child("evictInTurn"), a.EvictInTurn, err.Error()))
+	}
 	if a.NeverEvict != nil {
 		path := path.Child("neverEvict")
 		invalid := metav1validation.ValidateLabelSelector(a.NeverEvict, metav1validation.LabelSelectorValidationOptions{}, path)
@@ -193,6 +200,26 @@ func (a *Args) policy() (p decide.Policy, wrong field.ErrorList) {
 		}
 	}
 	return p, wrong
+}
+
+// highestPriority is that of system-node-critical. No PriorityClass can have more.
+const highestPriority = scheduling.SystemCriticalPriority + 1000
+
+// evictInTurn also refuses a duration that could delay nothing, because no preemptor may violate a PDB
+// whose allowance the plugin tracks.
+func (a *Args) evictInTurn() (time.Duration, error) {
+	d, err := time.ParseDuration(cmp.Or(a.EvictInTurn, "0"))
+	from := a.ViolateBudgetsFromPriority
+	switch {
+	case err != nil || d < 0:
+		return 0, errors.New("must be a duration of zero or more, such as 90s or 5m")
+	case d == 0 || a.Budgets == BudgetsExact:
+	case from == nil:
+		return 0, errors.New("would have no effect: set budgets: Exact, or budgets: Respected with violateBudgetsFromPriority")
+	case *from > highestPriority:
+		return 0, fmt.Errorf("would have no effect, because no pod has a priority above %d: lower violateBudgetsFromPriority", highestPriority)
+	}
+	return d, nil
 }
 
 // sampling returns the sample to look at, nil for all nodes.

@@ -122,7 +122,7 @@ func newPlugin(ctx context.Context, name string, args *Args, handle fwk.Handle, 
 	}
 	policy.Orders = func() []preemption.Order { return p.Orders }
 	klog.FromContext(ctx).Info("The policy of preemption", "profile", handle.ProfileName(), "budgets", args.Budgets,
-		"violateBudgetsFromPriority", args.ViolateBudgetsFromPriority, "victims", args.Victims,
+		"violateBudgetsFromPriority", args.ViolateBudgetsFromPriority, "evictInTurn", policy.EvictInTurn, "victims", args.Victims,
 		"minRunTime", policy.MinRunTime, "neverEvict", metav1.FormatLabelSelector(args.NeverEvict),
 		"sparePinned", args.SparePinned, "shadow", args.Shadow)
 	o := newObserver(handle.ProfileName())

@@ -54,9 +54,10 @@ func checkArgs(all []configv1.PluginConfig) error {
 	return nil
 }
 
-// protects counts sparePinned too. It is only a preference, but DefaultPreemption would silently override it.
+// protects counts sparePinned and evictInTurn too. They forbid no eviction, but DefaultPreemption would
+// silently override them.
 func protects(p decide.Policy) bool {
-	return p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil || p.SparePinned
+	return p.Budgets == preemption.BudgetsRespected || p.MinRunTime > 0 || p.NeverEvict != nil || p.SparePinned || p.EvictInTurn > 0
 }
 
 // checkProfiles refuses a profile that protects pods and leaves DefaultPreemption enabled.

@@ -21,6 +21,7 @@ profiles:
       budgets: AsUpstream # or Exact, or Respected: no PDB is violated
       victims: Reprieve   # or Best: the best of all sets of victims
       # violateBudgetsFromPriority: 2000000000 # system-cluster-critical
+      # evictInTurn: 5m # those pods evict only as fast as PDBs allow, for at most so long
       # minRunTime: 10m
       # neverEvict: {matchLabels: {example.com/never-evict: "true"}}
       # sparePinned: true # prefer victims that can run on another node

@@ -103,6 +103,8 @@ func TestOnControlPlane(t *testing.T) {
 		fails(c.in(t).start("", sample(t), "--feature-gates=GenericWorkload=true"), "feature gate GenericWorkload")
 		fails(c.start("", sample(t, "budgets: AsUpstream", "budgets: Respected", "- name: DefaultPreemption", "- name: ImageLocality")),
 			"DefaultPreemption would evict the pods that Preemption protects")
+		fails(c.start("", sample(t, "budgets: AsUpstream", "budgets: Exact", "# evictInTurn", "evictInTurn",
+			"- name: DefaultPreemption", "- name: ImageLocality")), "DefaultPreemption would evict")
 		fails(c.start("", sample(t, "# sparePinned", "sparePinned", "- name: DefaultPreemption", "- name: ImageLocality")),
 			"DefaultPreemption would evict the pods that Preemption protects")
 		c.Kubectl(t, "", "create", "serviceaccount", "nobody")

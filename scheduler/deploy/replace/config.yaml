@@ -19,6 +19,8 @@ profiles:
       budgets: Respected
       # No PDB keeps a system-critical pod pending, such as this scheduler's next replica.
       violateBudgetsFromPriority: 2000000000
+      # Such a pod then evicts only as fast as the PDBs allow, and so may start this much later.
+      # evictInTurn: 5m
 # For the pods that already name this scheduler.
 - schedulerName: preemption-scheduler
   plugins: *plugins
