@@ -84,7 +84,7 @@ func (s *scheduler) decideGang(ctx context.Context, c *preemption.Cluster, pendi
 	}
 	r, err := s.evaluator.PreemptGroup(ctx, c, gang, preemption.BestPlacement{})
 	if err == nil && r.Outcome == preemption.OutcomeWaiting {
-		err = s.resume(c, pending, func(e *preemption.Evaluator) error {
+		err = s.resume(c, pending, r.Waiting, func(e *preemption.Evaluator) error {
 			rest, err := e.PreemptGroup(ctx, c, gang, preemption.BestPlacement{})
 			if err == nil && len(rest.Delete) > 0 {
 				r = rest
@@ -95,10 +95,13 @@ func (s *scheduler) decideGang(ctx context.Context, c *preemption.Cluster, pendi
 	if err != nil {
 		return plan{}, err
 	}
+	if why := s.pace(c, first, r.Delete); why != "" {
+		return giveUpNodes(c, pending, why)
+	}
 	return commitGang(c, r, r.Message())
 }
 
-// giveUpNodes is the plan for a gang that cannot start whatever is evicted.
+// giveUpNodes is the plan for pods that will not preempt for now.
 func giveUpNodes(c *preemption.Cluster, members []*preemption.Pod, why string) (plan, error) {
 	r := &preemption.GangResult{Outcome: preemption.OutcomeIneligible, Nomination: preemption.ClearNomination}
 	for _, pod := range members {

@@ -30,7 +30,8 @@ func offline(t *testing.T, pods ...*v1.Pod) *scheduler {
 	for _, pod := range pods {
 		tracker.OnAdd(pod, true)
 	}
-	return &scheduler{tracker: tracker, evaluator: newEvaluator(), log: slog.New(slog.DiscardHandler)}
+	return &scheduler{tracker: tracker, evaluator: newEvaluator(), log: slog.New(slog.DiscardHandler),
+		histories: map[string]*history{}}
 }
 
 func (s *scheduler) planFor(t *testing.T, name string) (p plan) {

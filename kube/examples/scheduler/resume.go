@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"example.com/preemption"
@@ -12,7 +13,10 @@ import (
 //
 // It calls decide while the nominations are lifted, with an evaluator that keeps to the nominated nodes.
 // If that decision has pods to delete, they are the rest.
-func (s *scheduler) resume(c *preemption.Cluster, pods []*preemption.Pod,
+//
+// A higher pod may have taken capacity there, and then other nodes may be cheaper. So the rest may have no
+// pod above those that are awaited. Otherwise the pods wait, and are decided on all nodes afterwards.
+func (s *scheduler) resume(c *preemption.Cluster, pods, awaited []*preemption.Pod,
 	decide func(*preemption.Evaluator) error) error {
 	nominees := nominationsOf(c, pods)
 	own := preemption.NodeFilter("Nominated", func(_ *preemption.Pod, node *preemption.Node) preemption.Status {
@@ -23,6 +27,7 @@ func (s *scheduler) resume(c *preemption.Cluster, pods []*preemption.Pod,
 	})
 	e := *s.evaluator
 	e.Filters, e.Compare = append(slices.Clone(e.Filters), own), terminatingFirst
+	e.Eligible = preemption.EligibleIfAll(e.Eligible, noneAbove(awaited))
 
 	var errs []error
 	for _, a := range nominees {
@@ -33,6 +38,20 @@ func (s *scheduler) resume(c *preemption.Cluster, pods []*preemption.Pod,
 		errs = append(errs, c.Nominate(a.Pod, a.Node.Name))
 	}
 	return errors.Join(errs...)
+}
+
+// noneAbove spares victims with a running pod of a higher priority than all of these.
+func noneAbove(pods []*preemption.Pod) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+	highest := int32(math.MinInt32)
+	for _, pod := range pods {
+		highest = max(highest, pod.Priority)
+	}
+	above := func(p *preemption.Pod) bool {
+		return p.Termination == preemption.NotTerminating && p.Priority > highest
+	}
+	return func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return !slices.ContainsFunc(v.Pods, above)
+	}
 }
 
 // nominationsOf asks the cluster, because a pod's status may not show its nomination yet.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,15 +13,19 @@ import (
 	"example.com/preemption/kube/internal/fixture"
 )
 
+func preempted(pod *v1.Pod) *v1.Pod {
+	pod.DeletionTimestamp = &metav1.Time{Time: time.Now()}
+	pod.Status.Conditions = []v1.PodCondition{
+		{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler},
+	}
+	return pod
+}
+
 // Node a has two pods of 2 cpus. An earlier process has evicted the more important one, and got no
 // further. Node b would be the better choice for a new preemptor.
 func TestPreemptionThatWasCutOffIsResumed(t *testing.T) {
 	for cpus, want := range map[string]string{"4": "[default/second]", "2": "[]"} {
-		first := fixture.PodOn("a", "first", 2, "cpu", "2")
-		first.DeletionTimestamp = &metav1.Time{Time: time.Now()}
-		first.Status.Conditions = []v1.PodCondition{
-			{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler},
-		}
+		first := preempted(fixture.PodOn("a", "first", 2, "cpu", "2"))
 		alone := fixture.PodOn("", "urgent", 9, "cpu", cpus)
 		alone.Status.NominatedNodeName = "a"
 		for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
@@ -32,6 +37,45 @@ func TestPreemptionThatWasCutOffIsResumed(t *testing.T) {
 			if p := s.planFor(t, "urgent"); p.outcome != preemption.OutcomeWaiting {
 				t.Errorf("%s cpus, labels %v: then %s, want it to wait", cpus, urgent.Labels, p.outcome)
 			}
+		}
+	}
+}
+
+// A higher pod has taken the free cpu of node a, so staying there would cost the database.
+func TestResumedPreemptionEvictsNoMoreImportantPod(t *testing.T) {
+	alone := fixture.PodOn("", "urgent", 9, "cpu", "3")
+	alone.Status.NominatedNodeName = "a"
+	for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+		first := preempted(fixture.PodOn("a", "first", 1, "cpu", "2"))
+		s := offline(t, first, fixture.PodOn("a", "db", 5, "cpu", "1"), fixture.PodOn("a", "higher", 10, "cpu", "1"),
+			fixture.PodOn("b", "other", 1, "cpu", "4"), urgent)
+		if p := s.planFor(t, "urgent"); len(p.victims) > 0 {
+			t.Errorf("labels %v: victims %v, want it to wait", urgent.Labels, p.victims)
+		}
+		s.tracker.OnDelete(first)
+		if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != "[default/other]" {
+			t.Errorf("labels %v: then victims %s, want the other node's", urgent.Labels, got)
+		}
+	}
+}
+
+// Another scheduler puts a replacement in each victim's place.
+func TestRefilledNodeMeansALongerDelayEachTime(t *testing.T) {
+	alone := fixture.PodOn("", "urgent", 9, "cpu", "4")
+	for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+		victim := fixture.PodOn("a", "web", 1, "cpu", "4")
+		s := offline(t, victim, fixture.PodOn("b", "higher", 10, "cpu", "4"), urgent)
+		for _, delay := range []time.Duration{10 * time.Second, 20 * time.Second, 40 * time.Second} {
+			if p := s.planFor(t, "urgent"); len(p.victims) != 1 {
+				t.Fatalf("labels %v: %s, want %s evicted", urgent.Labels, p.why, victim.Name)
+			}
+			s.tracker.OnDelete(victim)
+			victim = fixture.PodOn("a", fmt.Sprint("web-", delay), 1, "cpu", "4")
+			s.tracker.OnAdd(victim, false)
+			if p := s.planFor(t, "urgent"); len(p.victims) > 0 || !strings.Contains(p.why, "for "+delay.String()) {
+				t.Fatalf("labels %v: victims %v, %q; want a back-off of %v", urgent.Labels, p.victims, p.why, delay)
+			}
+			s.histories[string(urgent.UID)].last = time.Now().Add(-delay)
 		}
 	}
 }

@@ -23,6 +23,8 @@ type scheduler struct {
 
 	// leftOver has the UIDs of pods whose eviction has failed after their gang had lost a member.
 	leftOver []string
+	// histories are by the UID of a pending pod, or of a gang's first.
+	histories map[string]*history
 }
 
 const (
@@ -36,7 +38,9 @@ const (
 func (s *scheduler) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		s.report(s.finishGangs(ctx))
-		for _, pods := range byGang(s.tracker.Pending(s.name)) {
+		pending := s.tracker.Pending(s.name)
+		s.forgetAllBut(pending)
+		for _, pods := range byGang(pending) {
 			s.report(s.schedule(ctx, pods))
 		}
 		s.report(s.tracker.Err())
@@ -106,7 +110,7 @@ func (s *scheduler) schedule(ctx context.Context, pods []*preemption.Pod) error 
 func (s *scheduler) decide(ctx context.Context, c *preemption.Cluster, pod *preemption.Pod) (plan, error) {
 	r, err := s.evaluator.Preempt(ctx, c, pod)
 	if err == nil && r.Outcome == preemption.OutcomeWaiting {
-		err = s.resume(c, []*preemption.Pod{pod}, func(e *preemption.Evaluator) error {
+		err = s.resume(c, []*preemption.Pod{pod}, r.Waiting, func(e *preemption.Evaluator) error {
 			rest, err := e.Preempt(ctx, c, pod)
 			if err == nil && len(rest.Delete) > 0 {
 				r = rest
@@ -116,6 +120,9 @@ func (s *scheduler) decide(ctx context.Context, c *preemption.Cluster, pod *pree
 	}
 	if err != nil {
 		return plan{}, err
+	}
+	if why := s.pace(c, pod, r.Delete); why != "" {
+		return giveUpNodes(c, []*preemption.Pod{pod}, why)
 	}
 	p := plan{outcome: r.Outcome, assignments: []preemption.Assignment{{Pod: pod, Node: r.Node}}, victims: r.Delete, released: r.ClearNominations}
 	if r.Nomination == preemption.ClearNomination && pod.NominatedNode != "" {

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"example.com/preemption"
+)
+
+// Another scheduler ignores this one's nominations, and may put the victims' replacements where the victims
+// were. Without a delay the preemptor would evict those again and again.
+const (
+	firstDelay   = 10 * time.Second
+	longestDelay = 5 * time.Minute
+)
+
+// A history is what a pending pod or gang has evicted so far.
+type history struct {
+	before map[string][]string // for each node of a victim, the UIDs of its pods at the time
+	last   time.Time
+	delay  time.Duration
+}
+
+// refilled reports whether a victim has come to its node since the preemptor last evicted there.
+func (h *history) refilled(victims []*preemption.Pod) bool {
+	return slices.ContainsFunc(victims, func(victim *preemption.Pod) bool {
+		before, evictedThere := h.before[victim.NodeName]
+		return evictedThere && !slices.Contains(before, victim.UID)
+	})
+}
+
+// pace returns why the preemptor may not evict these victims yet. If it may, pace records that it does and
+// returns "".
+func (s *scheduler) pace(c *preemption.Cluster, preemptor *preemption.Pod, victims []*preemption.Pod) (why string) {
+	if len(victims) == 0 {
+		return ""
+	}
+	h := s.histories[preemptor.UID]
+	if h == nil {
+		h = &history{before: map[string][]string{}}
+		s.histories[preemptor.UID] = h
+	}
+	if h.refilled(victims) {
+		delay := min(max(2*h.delay, firstDelay), longestDelay)
+		if time.Since(h.last) < delay {
+			return fmt.Sprintf("backing off for %v, because new pods have taken the place of its victims", delay)
+		}
+		h.delay = delay
+	}
+	h.last = time.Now()
+	for _, victim := range victims {
+		var uids []string
+		for _, pod := range c.PodsOn(c.Node(victim.NodeName)) {
+			uids = append(uids, pod.UID)
+		}
+		h.before[victim.NodeName] = uids
+	}
+	return ""
+}
+
+// forgetAllBut drops the histories of the pods that are no longer pending.
+func (s *scheduler) forgetAllBut(pending []*preemption.Pod) {
+	maps.DeleteFunc(s.histories, func(uid string, _ *history) bool {
+		return !slices.ContainsFunc(pending, func(pod *preemption.Pod) bool { return pod.UID == uid })
+	})
+}
