@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,7 +41,8 @@ const (
 // TestSoak has preemptors come and go among drains, labels, a crash, SIGTERM, and evictions that fail,
 // hang, are throttled or are denied. No protected pod may be evicted. Once the faults stop, every
 // preemptor that could run has to, and without the protections the gauges have to return to zero.
-// Before all that, a siege checks that no evictions are wasted. SOAK_SEED chooses another run.
+// Before all that, it checks that no evictions are wasted when they fail, when a higher pod arrives in the
+// middle of a round, and when a second scheduler refills the node. SOAK_SEED chooses another run.
 func TestSoak(t *testing.T) {
 	seed, err := strconv.Atoi(cmp.Or(os.Getenv("SOAK_SEED"), "1"))
 	if err != nil {
@@ -48,6 +50,9 @@ func TestSoak(t *testing.T) {
 	}
 	s := newSoak(t, seed)
 	s.siege()
+	s.overtake("")
+	s.overtake("besieged")
+	s.refill()
 	s.populate()
 	s.restart((*controlplane.Process).Stop)
 	for step := range soakSteps {
@@ -60,6 +65,9 @@ func TestSoak(t *testing.T) {
 			s.burst()
 		}
 		s.disturb(step)
+		if s.midRound.Swap(false) {
+			s.pod(podSpec{name: fmt.Sprint("urgent-overtaker-", step), priority: 200, cpu: 1})
+		}
 		s.kubelet()
 		time.Sleep(soakStep)
 	}
@@ -87,6 +95,7 @@ type soak struct {
 	random    *rand.Rand
 	scheduler *controlplane.Process
 	port      string
+	midRound  atomic.Bool // an eviction hangs, which is the time for a higher pod
 
 	// mu orders the scheduler's evictions and the changes of protection, so that the judge knows the
 	// cluster at each eviction.
@@ -238,6 +247,7 @@ func (s *soak) answer(w http.ResponseWriter, pod string, forward func(http.Respo
 		s.judge(pod, func() { forward(httptest.NewRecorder()) })
 		http.Error(w, "injected", http.StatusInternalServerError)
 	case fault == 3:
+		s.midRound.Store(true)
 		time.Sleep(2 * time.Second)
 		s.judge(pod, func() { forward(w) })
 	case fault == 4: // the label overtakes the request
