@@ -222,3 +222,19 @@ func TestDeletePolicies(t *testing.T) {
 		{"one of another event stays", full, asHook(class("500"), preUpgrade) + user, "simulate", 1, "^0 pods started, 0 ev"},
 	})
 }
+
+func TestAClaimThatIsAHook(t *testing.T) {
+	// The old claim's disk is in zone a, which is full. A new claim can get one anywhere.
+	cluster := func(volumes string) string {
+		return emptyNodes + diskInZoneA + requesting("full", 500, "cpu: 4", volumes+"nodeName: a1") +
+			doc("storage.k8s.io/v1 StorageClass", "any", "provisioner: disk, volumeBindingMode: WaitForFirstConsumer")
+	}
+	claim := doc("v1 PersistentVolumeClaim", "data", "spec: {storageClassName: any}")
+	web := workloadDoc("Deployment", "web", "", templateOf("web", 1, usesDisk))
+	const stays = "volume disk of claim data is in"
+	runCases(t, []commandCase{
+		{"it is replaced", cluster(""), asHook(claim, preInstall) + web, "simulate", 0, "placed on b1"},
+		{"an ordinary one is not", cluster(""), claim + web, "simulate", 1, stays},
+		{"nor is one in use", cluster(usesDisk), asHook(claim, preInstall) + web, "simulate", 1, stays},
+	})
+}
