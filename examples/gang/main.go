@@ -1,6 +1,6 @@
-// Gang clears room for a training job on a real cluster: the GPU nodes of a
-// production cluster at Alibaba, filled with the pods of its trace that ask for
-// GPUs (testdata/openb has the data and its licence). Like pods with whole GPUs are
+// Gang clears room for a training job on the GPU nodes of a trace, filled with
+// its pods that ask for GPUs. The trace is a generated sample or, with -trace, that of a
+// production cluster at Alibaba (see testdata/openb/README.md). Like pods with whole GPUs are
 // joined into running gangs, which are evicted whole; the trace itself has none.
 //
 // The job is a gang: all of its workers start, or as many as -min says, or none.
@@ -58,7 +58,7 @@ func run(args []string, stdout, stderr io.Writer, now clock) int {
 
 // compare asks both planners and reports what they say.
 func compare(cfg config, stdout io.Writer, now clock) error {
-	w, err := newWorld(cfg.nodes, cfg.running)
+	w, err := newWorld(cfg.source, cfg.nodes, cfg.running)
 	if err != nil {
 		return err
 	}
@@ -91,6 +91,7 @@ func (w *world) preempt(gang *preemption.Gang, planner preemption.Planner) (*pre
 
 // A config is what the flags say.
 type config struct {
+	source              trace.Source
 	nodes, workers, min int
 	running             int // pods in a running gang
 	gpus, cpus, memory  int64
@@ -114,6 +115,7 @@ func parse(args []string, help io.Writer) (config, error) {
 	flags.IntVar(&cfg.running, "running", 8, "how many like `pods` of the trace form a running gang; 1: there are none")
 	flags.BoolVar(&cfg.list, "list", false, "list the nodes with who comes and who goes")
 	flags.BoolVar(&cfg.json, "json", false, "print JSON; latencies are in microseconds")
+	cfg.source.AddFlag(flags)
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -141,9 +143,9 @@ func parse(args []string, help io.Writer) (config, error) {
 
 const usage = `Usage: gang [flags]
 
-The GPU nodes of a production cluster are filled with the pods of its trace. A
-training job preempts, at the placement that kube-scheduler would choose and at
-the one that costs least.
+The GPU nodes of a trace are filled with its pods. The trace is generated unless
+-trace is given. A training job preempts, at the placement that kube-scheduler
+would choose and at the one that costs least.
 
 `
 

@@ -9,6 +9,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/exampletest"
+	"example.com/preemption/internal/trace"
 )
 
 // ticking is run with a clock that moves by d whenever it is asked.
@@ -41,7 +42,7 @@ func TestOutput(t *testing.T) {
 
 // TestLeastCostIsNoWorse compares the planners on several jobs.
 func TestLeastCostIsNoWorse(t *testing.T) {
-	w, err := newWorld(300, 1)
+	w, err := newWorld(trace.Generated, 300, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,7 +111,7 @@ func TestSameBytes(t *testing.T) {
 
 // TestGPUNodes checks what the flags are checked against.
 func TestGPUNodes(t *testing.T) {
-	nodes, err := loadNodes()
+	nodes, err := loadNodes(trace.Generated)
 	if err != nil || len(nodes) != gpuNodes {
 		t.Errorf("the trace has %d nodes with GPUs, %v, want %d", len(nodes), err, gpuNodes)
 	}

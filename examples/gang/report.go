@@ -59,23 +59,24 @@ func writeJSON(out io.Writer, cfg config, w *world, plans []plan) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
 	return encoder.Encode(struct {
+		Data    string `json:"data"`
 		Nodes   int    `json:"nodes"`
 		Pods    int    `json:"pods"`
 		Workers int    `json:"workers"`
 		Plans   []plan `json:"plans"`
-	}{cfg.nodes, w.pods, cfg.workers, plans})
+	}{cfg.source.String(), cfg.nodes, w.pods, cfg.workers, plans})
 }
 
 func writeReport(out io.Writer, cfg config, w *world, plans []plan) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, `openb, a GPU cluster at Alibaba: %d of its %d nodes with GPUs, filled with %d pods.
+	fmt.Fprintf(&b, `%s: %d of its %d nodes with GPUs, filled with %d pods.
 Taken are %.0f of %.0f GPUs, counted in thousandths and pooled per node.
 Like pods are joined into %d running gangs, each evicted whole or not at all.
 
 A training job of priority %d has %d workers and needs %s to start. Each asks for
 %d GPUs, %d CPUs and %d GiB.
 
-`, cfg.nodes, gpuNodes, w.pods, float64(w.used)/1000, float64(w.gpus)/1000, w.gangs,
+`, cfg.source, cfg.nodes, gpuNodes, w.pods, float64(w.used)/1000, float64(w.gpus)/1000, w.gangs,
 		cfg.priority, cfg.workers, needed(cfg), cfg.gpus, cfg.cpus, cfg.memory)
 	table(&b, plans)
 	for _, p := range plans {

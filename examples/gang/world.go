@@ -23,12 +23,12 @@ type world struct {
 
 // newWorld places the pods of the trace that ask for GPUs on so many of its GPU
 // nodes by best fit, and forms gangs of so many of them.
-func newWorld(count, gangSize int) (*world, error) {
-	nodes, err := loadNodes()
+func newWorld(source trace.Source, count, gangSize int) (*world, error) {
+	nodes, err := loadNodes(source)
 	if err != nil {
 		return nil, err
 	}
-	pods, err := loadPods()
+	pods, err := loadPods(source)
 	if err != nil {
 		return nil, err
 	}
@@ -81,13 +81,13 @@ func formGangs(pods []*preemption.Pod, size int) (groups []*preemption.PodGroup)
 }
 
 // loadNodes reads the nodes with GPUs.
-func loadNodes() ([]trace.Node, error) {
-	nodes, err := trace.Nodes()
+func loadNodes(source trace.Source) ([]trace.Node, error) {
+	nodes, err := source.Nodes()
 	return slices.DeleteFunc(nodes, func(n trace.Node) bool { return n.GPU == 0 }), err
 }
 
 // loadPods reads the pods that ask for GPUs.
-func loadPods() ([]trace.Pod, error) {
-	pods, err := trace.Pods()
+func loadPods(source trace.Source) ([]trace.Pod, error) {
+	pods, err := source.Pods()
 	return slices.DeleteFunc(pods, func(p trace.Pod) bool { return p.GPU == 0 }), err
 }

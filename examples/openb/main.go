@@ -1,6 +1,6 @@
-// Openb lets a stream of urgent pods loose on a real cluster: the 1,523 nodes and
-// 8,152 pods of a production GPU cluster at Alibaba (testdata/openb has the data
-// and its licence).
+// Openb lets a stream of urgent pods loose on a GPU cluster of 1,523 nodes and
+// 8,152 pods. That is a generated sample or, with -trace, the openb trace of a
+// production cluster at Alibaba (testdata/openb/README.md says where to get it).
 //
 // It places the pods of the trace by a plain best fit until the cluster is full.
 // Then pods of a higher priority arrive, of sizes drawn from the trace. For each
@@ -11,7 +11,7 @@
 //	go run ./examples/openb
 //	go run ./examples/openb -pods 5000
 //	go run ./examples/openb -nodes 100 -seed 7 -json
-//	go run ./examples/openb -best
+//	go run ./examples/openb -best -trace DIR
 //
 // GPUs are counted in thousandths and pooled per node, which ignores the limits
 // of each device. But for latencies the output depends on the flags alone.
@@ -26,6 +26,8 @@ import (
 	"os"
 	"os/signal"
 	"time"
+
+	"example.com/preemption/internal/trace"
 )
 
 func main() {
@@ -55,7 +57,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, now clock
 }
 
 func simulate(ctx context.Context, cfg config, stdout, stderr io.Writer, now clock) error {
-	w, err := newWorld(cfg.nodes)
+	w, err := newWorld(cfg.source, cfg.nodes)
 	if err != nil {
 		return err
 	}
@@ -73,6 +75,7 @@ func simulate(ctx context.Context, cfg config, stdout, stderr io.Writer, now clo
 
 // A config is what the flags say.
 type config struct {
+	source      trace.Source
 	nodes, pods int
 	seed        uint64
 	json        bool
@@ -93,6 +96,7 @@ func parse(args []string, help io.Writer) (config, error) {
 	flags.Uint64Var(&cfg.seed, "seed", 1, "`seed` of the draw of pod sizes")
 	flags.BoolVar(&cfg.best, "best", false, "choose the best victims, and count how often kube-scheduler's are worse")
 	flags.BoolVar(&cfg.json, "json", false, "print JSON; latencies are in microseconds")
+	cfg.source.AddFlag(flags)
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -112,7 +116,7 @@ func parse(args []string, help io.Writer) (config, error) {
 
 const usage = `Usage: openb [flags]
 
-A production GPU cluster is filled with the pods of its trace. Then urgent pods
-arrive, of sizes drawn from the trace, and preempt.
+A GPU cluster is filled with the pods of a trace, which is generated unless -trace
+is given. Then urgent pods arrive, of sizes drawn from the trace, and preempt.
 
 `

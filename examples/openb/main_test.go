@@ -10,6 +10,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/exampletest"
+	"example.com/preemption/internal/trace"
 )
 
 // tick returns a clock that moves by d whenever it is asked.
@@ -94,7 +95,7 @@ func TestInterrupted(t *testing.T) {
 
 // After the stream every pod is accounted for and no node is overcommitted.
 func TestStreamAddsUp(t *testing.T) {
-	w, err := newWorld(100)
+	w, err := newWorld(trace.Generated, 100)
 	if err != nil {
 		t.Fatal(err)
 	}

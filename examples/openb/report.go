@@ -16,6 +16,7 @@ import (
 
 // summary is what -json prints. The order of the fields is that of the output.
 type summary struct {
+	Data         string         `json:"data"`
 	Nodes        int            `json:"nodes"`
 	Pods         int            `json:"pods"` // of the trace, placed before the stream
 	Seed         uint64         `json:"seed"`
@@ -40,6 +41,7 @@ type latency struct {
 
 func writeJSON(out io.Writer, cfg config, w *world, t *tally) error {
 	s := summary{
+		Data:         cfg.source.String(),
 		Nodes:        cfg.nodes,
 		Pods:         w.placed,
 		Seed:         cfg.seed,
@@ -87,7 +89,7 @@ func writeReport(out io.Writer, cfg config, w *world, t *tally) error {
 }
 
 func describe(b *strings.Builder, cfg config, w *world) {
-	fmt.Fprintf(b, `openb, a GPU cluster at Alibaba: %d of its %d nodes. GPUs are counted in
+	fmt.Fprintf(b, `%s: %d of its %d nodes. GPUs are counted in
 thousandths and pooled per node, which ignores the limits of each device.
 
 %d of the trace's %d pods are placed by best fit; the others found no room.
@@ -97,7 +99,7 @@ Taken are %s of the CPUs, %s of the memory, %s of the GPUs.
 %d pods of priority %d arrive, of sizes drawn from the trace with seed %d.
 What they evict is not started again.
 `,
-		cfg.nodes, traceNodes, w.placed, len(w.pods),
+		cfg.source, cfg.nodes, traceNodes, w.placed, len(w.pods),
 		share(w.used.cpu, w.total.cpu), share(w.used.memory, w.total.memory), share(w.used.gpu, w.total.gpu),
 		w.budgets, protectedReplicas, unavailable.Value, cfg.pods, streamPriority, cfg.seed)
 }

@@ -32,12 +32,12 @@ type world struct {
 }
 
 // newWorld places the pods of the trace on so many of its nodes.
-func newWorld(nodeCount int) (*world, error) {
-	nodes, err := trace.Nodes()
+func newWorld(source trace.Source, nodeCount int) (*world, error) {
+	nodes, err := source.Nodes()
 	if err != nil {
 		return nil, err
 	}
-	pods, err := trace.Pods()
+	pods, err := source.Pods()
 	if err != nil {
 		return nil, err
 	}

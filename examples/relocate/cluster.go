@@ -12,11 +12,11 @@ const traceNodes = 1523
 
 // fragmentedCluster packs the trace's pods onto its nodes, and leaves out those that have finished.
 func fragmentedCluster(o options) (*preemption.Cluster, error) {
-	nodes, err := trace.Nodes()
+	nodes, err := o.source.Nodes()
 	if err != nil {
 		return nil, err
 	}
-	pods, err := trace.Pods()
+	pods, err := o.source.Pods()
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,6 @@ func TestSmallCluster(t *testing.T) {
 	exampletest.Golden(t, "small.txt", exampletest.Output(t, runInBackground, "-nodes", "200"))
 }
 
-// docs/relocation.md quotes this output.
 func TestWholeTrace(t *testing.T) {
 	size.FullOnly(t)
 	exampletest.Golden(t, "default.txt", exampletest.Output(t, runInBackground))

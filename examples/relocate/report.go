@@ -15,6 +15,7 @@ func report(ctx context.Context, o options, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	fmt.Fprintf(out, "The data is %s.\n", o.source)
 	fmt.Fprintf(out, "%d nodes run %d pods, and %.0f GPUs are idle.\n",
 		len(cluster.Nodes()), len(cluster.State().Pods), idleGPUs(cluster))
 	var atOnce int

@@ -29,13 +29,13 @@ var policies = []simulate.Policy{
 const dayLength = 24 * time.Hour
 
 // day is an empty cluster and what arrives on it.
-func day(nodeCount, podCount int) (simulate.World, error) {
+func day(source trace.Source, nodeCount, podCount int) (simulate.World, error) {
 	w := simulate.World{Now: trace.Epoch, Horizon: 2 * dayLength}
-	nodes, err := trace.Nodes()
+	nodes, err := source.Nodes()
 	if err != nil {
 		return w, err
 	}
-	pods, err := trace.Pods()
+	pods, err := source.Pods()
 	if err != nil {
 		return w, err
 	}

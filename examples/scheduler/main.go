@@ -1,14 +1,15 @@
 // Scheduler plays a day in the life of a cluster, under several policies: pods of
-// a production GPU trace arrive on some of its nodes, run for as long as they did,
+// a GPU trace arrive on some of its nodes, run for as long as they did,
 // preempt each other, and are re-created when they were evicted. A table says
-// what each policy came to.
+// what each policy came to. The trace is a generated sample or, with -trace, that of
+// a production cluster at Alibaba (see testdata/openb/README.md).
 //
 //	go run ./examples/scheduler
 //	go run ./examples/scheduler -nodes 12 -pods 2000
 //	go run ./examples/scheduler -timeline kube-scheduler | less
 //
 // The nodes are taken evenly from the trace's 1,523, the pods in its order. In the
-// trace they come over five months; here their arrivals are spread evenly over a
+// trace they come over weeks or months; here their arrivals are spread evenly over a
 // day. GPUs are counted in thousandths and pooled per node, and a pod that names
 // one GPU model keeps to it while one that names several does not. A pod leaves at
 // its time, however long it had to wait, and what runs longer than two days is cut
@@ -24,6 +25,7 @@ import (
 	"os"
 	"strings"
 
+	"example.com/preemption/internal/trace"
 	"example.com/preemption/simulate"
 )
 
@@ -36,6 +38,8 @@ func run(args []string, stdout, stderr io.Writer) int {
 	nodes := flags.Int("nodes", 24, "how many nodes of the trace")
 	pods := flags.Int("pods", 4000, "how many pods arrive during the day")
 	timeline := flags.String("timeline", "", "print what happens under the policy of that `name`, line by line")
+	var source trace.Source
+	source.AddFlag(flags)
 	if err := flags.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return 0
@@ -46,11 +50,12 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "scheduler: %q is no argument of it: it takes flags alone (-h lists them)\n", flags.Arg(0))
 		return 2
 	}
-	world, err := day(*nodes, *pods)
+	world, err := day(source, *nodes, *pods)
 	if err != nil {
 		fmt.Fprintln(stderr, "scheduler:", err)
 		return 2
 	}
+	fmt.Fprintf(stdout, "The data is %s.\n", source)
 	if *timeline != "" {
 		err = tell(stdout, world, *timeline)
 	} else {

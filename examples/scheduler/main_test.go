@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption/internal/testkit/exampletest"
+	"example.com/preemption/internal/trace"
 	"example.com/preemption/simulate"
 )
 
@@ -32,7 +33,7 @@ func TestUsageErrors(t *testing.T) {
 // Without preemption nobody is evicted; with it only pods below the highest
 // priority are, and the important pods that come late find room.
 func TestWhoIsEvicted(t *testing.T) {
-	w, err := day(12, 2000)
+	w, err := day(trace.Generated, 12, 2000)
 	if err != nil {
 		t.Fatal(err)
 	}

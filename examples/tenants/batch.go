@@ -68,12 +68,12 @@ type replay struct {
 
 // newReplay has so many of the trace's GPU nodes. The first so many of its GPU pods arrive in their order, at
 // even intervals that keep the cluster busy.
-func newReplay(r recipe, nodeCount, jobCount int) (*replay, error) {
-	nodes, err := trace.Nodes()
+func newReplay(source trace.Source, r recipe, nodeCount, jobCount int) (*replay, error) {
+	nodes, err := source.Nodes()
 	if err != nil {
 		return nil, err
 	}
-	pods, err := trace.Pods()
+	pods, err := source.Pods()
 	if err != nil {
 		return nil, err
 	}
@@ -216,15 +216,16 @@ var recipes = []struct {
 }
 
 // playBatch plays so many jobs once for each recipe.
-func playBatch(ctx context.Context, nodes, jobs int, out io.Writer) error {
+func playBatch(ctx context.Context, source trace.Source, nodes, jobs int, out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(table, "settings\tevictions\twork lost\twaited within a guarantee\twaited beyond it\t")
 	for i, r := range recipes {
-		p, err := newReplay(r.recipe, nodes, jobs)
+		p, err := newReplay(source, r.recipe, nodes, jobs)
 		if err != nil {
 			return err
 		}
 		if i == 0 {
+			fmt.Fprintf(out, "The data is %s.\n", source)
 			fmt.Fprintf(out, "%d jobs of %d teams on %d nodes. Each team is guaranteed %.1f GPUs. Times are GPU hours.\n\n",
 				len(p.future), len(batchTeams), len(p.cluster.Nodes()), float64(p.guarantee)/1000)
 		}
@@ -236,6 +237,6 @@ func playBatch(ctx context.Context, nodes, jobs int, out io.Writer) error {
 	return table.Flush()
 }
 
-func playAllJobs(ctx context.Context, nodes int, out io.Writer) error {
-	return playBatch(ctx, nodes, math.MaxInt, out)
+func playAllJobs(ctx context.Context, source trace.Source, nodes int, out io.Writer) error {
+	return playBatch(ctx, source, nodes, math.MaxInt, out)
 }

@@ -24,8 +24,8 @@ var oneGPU = trace.Pod{QoS: "BE", GPU: 1000, CPU: 2000, Memory: 8 << 30}
 // shareFairly lets the second team submit as many pods as the first, which uses every GPU, and
 // simulates until nothing more happens. Evicted pods are created again, so the demand stays the
 // same and one division is enough.
-func shareFairly(ctx context.Context, count int) ([]*preemption.Queue, *simulate.Report, error) {
-	nodes, err := trace.Nodes()
+func shareFairly(ctx context.Context, source trace.Source, count int) ([]*preemption.Queue, *simulate.Report, error) {
+	nodes, err := source.Nodes()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -59,11 +59,12 @@ func shareFairly(ctx context.Context, count int) ([]*preemption.Queue, *simulate
 	return state.Queues, report, err
 }
 
-func playFair(ctx context.Context, nodes int, out io.Writer) error {
-	shares, report, err := shareFairly(ctx, nodes)
+func playFair(ctx context.Context, source trace.Source, nodes int, out io.Writer) error {
+	shares, report, err := shareFairly(ctx, source, nodes)
 	if err != nil {
 		return err
 	}
+	fmt.Fprintf(out, "The data is %s.\n", source)
 	fmt.Fprintf(out, "%d nodes. %s (weight %d) uses them all, and %s (weight %d) submits as much.\n\n",
 		nodes, rivals[0], weights[0], rivals[1], weights[1])
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)

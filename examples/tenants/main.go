@@ -1,4 +1,4 @@
-// Tenants shares the openb cluster, 1,523 nodes of a production GPU cluster at Alibaba, between
+// Tenants shares a GPU cluster of 1,523 nodes between
 // four teams. Three are each guaranteed a third of the GPUs, and web a fifth of the cores alone.
 // Research has borrowed what the others left idle; then these return, hour by hour, and reclaim
 // their guarantees. At last the victims' replacements try to come back, until the cluster is at rest.
@@ -16,8 +16,8 @@
 // With -fair, two teams of weights 1 and 3 compete with pods of one GPU, and end at their fair
 // shares. That simulates every scheduling cycle, so it takes 100 nodes unless -nodes is given.
 //
-// The pods are those of the trace (testdata/openb has the data and its licence); the teams are made
-// up. GPUs are counted in thousandths and pooled per node.
+// The nodes and pods are a generated sample or, with -trace, those of a production cluster at Alibaba
+// (see testdata/openb/README.md). The teams are made up. GPUs are counted in thousandths and pooled per node.
 package main
 
 import (
@@ -30,6 +30,8 @@ import (
 	"os/signal"
 	"strings"
 	"text/tabwriter"
+
+	"example.com/preemption/internal/trace"
 )
 
 func main() {
@@ -48,6 +50,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	nodes := flags.Int("nodes", traceNodes, "how many of the trace's `nodes` to use, evenly taken from the list")
 	fair := flags.Bool("fair", false, "divide the GPUs between two teams of weights 1 and 3, on 100 nodes by default")
 	batch := flags.Bool("batch", false, "play days of jobs through a batch scheduler, on 20 nodes by default")
+	var source trace.Source
+	source.AddFlag(flags)
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -80,7 +84,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if !given {
 		*nodes = usual
 	}
-	if err := scene(ctx, *nodes, stdout); err != nil {
+	if err := scene(ctx, source, *nodes, stdout); err != nil {
 		fmt.Fprintln(stderr, "tenants:", err)
 		return 1
 	}
@@ -90,15 +94,16 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 // hours is how long it takes until the returning teams want all of their guarantees.
 const hours = 8
 
-func play(ctx context.Context, nodes int, out io.Writer) error {
-	w, err := newWorld(nodes, false)
+func play(ctx context.Context, source trace.Source, nodes int, out io.Writer) error {
+	w, err := newWorld(source, nodes, false)
 	if err != nil {
 		return err
 	}
-	usual, err := newWorld(nodes, true)
+	usual, err := newWorld(source, nodes, true)
 	if err != nil {
 		return err
 	}
+	fmt.Fprintf(out, "The data is %s.\n", source)
 	fmt.Fprintf(out, "%d nodes, %d GPUs. Three teams are guaranteed %d each, and web %d cores.\n\n",
 		nodes, 3*w.teams[0].guarantee/1000, w.teams[0].guarantee/1000, w.teams[3].guarantee/1000)
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)

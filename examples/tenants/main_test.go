@@ -26,7 +26,7 @@ func TestOutput(t *testing.T) {
 
 func TestBatchOutput(t *testing.T) {
 	var out strings.Builder
-	if err := playBatch(t.Context(), 5, 400, &out); err != nil {
+	if err := playBatch(t.Context(), trace.Generated, 5, 400, &out); err != nil {
 		t.Fatal(err)
 	}
 	exampletest.Golden(t, "batch.txt", out.String())
@@ -88,7 +88,7 @@ func TestWhatTheRecipeEvicts(t *testing.T) {
 }
 
 func TestReturningTeamsGetTheirGuarantees(t *testing.T) {
-	w, err := newWorld(100, false)
+	w, err := newWorld(trace.Generated, 100, false)
 	if err == nil {
 		err = w.grow(t.Context(), hours)
 	}
@@ -108,7 +108,7 @@ func TestReturningTeamsGetTheirGuarantees(t *testing.T) {
 func TestTeamsEndWithinOnePodOfTheirShares(t *testing.T) {
 	exampletest.Golden(t, "fair.txt", exampletest.Output(t, runExample, "-fair", "-nodes", "30"))
 	for _, nodes := range []int{1, 10, 30, 50} {
-		_, report, err := shareFairly(t.Context(), nodes)
+		_, report, err := shareFairly(t.Context(), trace.Generated, nodes)
 		if err != nil {
 			t.Fatal(err)
 		}

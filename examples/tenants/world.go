@@ -38,12 +38,12 @@ type world struct {
 }
 
 // newWorld fills so many nodes with the trace's GPU pods, all of the team that borrows.
-func newWorld(count int, usual bool) (*world, error) {
-	nodes, err := trace.Nodes()
+func newWorld(source trace.Source, count int, usual bool) (*world, error) {
+	nodes, err := source.Nodes()
 	if err != nil {
 		return nil, err
 	}
-	pods, err := trace.Pods()
+	pods, err := source.Pods()
 	if err != nil {
 		return nil, err
 	}

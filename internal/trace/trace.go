@@ -1,8 +1,10 @@
 // Package trace reads the openb trace, the nodes and pods of a production GPU
-// cluster at Alibaba that testdata/openb has, and places its pods on its nodes.
+// cluster at Alibaba, or a generated sample in its format. It also places the pods
+// on the nodes. testdata/openb/README.md describes both sources.
 package trace
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"encoding/csv"
@@ -80,10 +82,16 @@ func (p *Pod) String() string {
 	return fmt.Sprintf("%.1f CPUs, %.0f GiB, %.2f GPUs", float64(p.CPU)/1000, float64(p.Memory)/(1<<30), float64(p.GPU)/1000)
 }
 
-// Nodes reads the node list, which is sorted by kind.
-func Nodes() ([]Node, error) {
+// Nodes reads the node list of the generated sample.
+func Nodes() ([]Node, error) { return Generated.Nodes() }
+
+// Pods reads the pod list of the generated sample.
+func Pods() ([]Pod, error) { return Generated.Pods() }
+
+// Nodes reads the node list.
+func (s Source) Nodes() ([]Node, error) {
 	var nodes []Node
-	err := readTable(openb.Nodes, func(r *row) {
+	err := s.read(nodeFile, openb.Nodes, nodeCount, func(r *row) {
 		nodes = append(nodes, Node{
 			Name:   r.text("sn"),
 			CPU:    r.number("cpu_milli"),
@@ -99,9 +107,9 @@ func Nodes() ([]Node, error) {
 }
 
 // Pods reads the pod list, in the order of creation.
-func Pods() ([]Pod, error) {
+func (s Source) Pods() ([]Pod, error) {
 	var pods []Pod
-	err := readTable(openb.Pods, func(r *row) {
+	err := s.read(podFile, openb.Pods, podCount, func(r *row) {
 		p := Pod{
 			Name:    r.text("name"),
 			CPU:     r.number("cpu_milli"),
@@ -134,13 +142,13 @@ func Sample(nodes []Node, n int) []Node {
 	return taken
 }
 
-// readTable calls add for each row of a gzipped CSV file but the header.
-func readTable(gzipped []byte, add func(*row)) error {
-	unzipped, err := gzip.NewReader(bytes.NewReader(gzipped))
+// readTable calls add for each row of a CSV file but the header. The file may be gzipped.
+func readTable(file []byte, add func(*row)) error {
+	text, err := Unzipped(bytes.NewReader(file))
 	if err != nil {
 		return err
 	}
-	table := csv.NewReader(unzipped)
+	table := csv.NewReader(text)
 	header, err := table.Read()
 	if err != nil {
 		return err
@@ -162,6 +170,16 @@ func readTable(gzipped []byte, add func(*row)) error {
 			return fmt.Errorf("line %d: %w", line, r.err)
 		}
 	}
+}
+
+// Unzipped returns the content of a file that may be compressed with gzip.
+func Unzipped(file io.Reader) (io.Reader, error) {
+	buffered := bufio.NewReader(file)
+	// If Peek fails, the first read fails too and reports why.
+	if magic, _ := buffered.Peek(2); string(magic) != "\x1f\x8b" {
+		return buffered, nil
+	}
+	return gzip.NewReader(buffered)
 }
 
 // A row is one line of a table. It keeps the first error.

@@ -3,10 +3,9 @@ package trace
 import (
 	"bytes"
 	"compress/gzip"
+	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 )
 
 func TestTrace(t *testing.T) {
@@ -21,18 +20,26 @@ func TestTrace(t *testing.T) {
 	if len(nodes) != 1523 || len(pods) != 8152 {
 		t.Errorf("%d nodes and %d pods, want 1523 and 8152", len(nodes), len(pods))
 	}
-	var cpu, gpus int64
-	qos := make(map[string]int)
+	// The wanted figures are those of the published trace.
+	counts := make(map[string]int64)
+	for _, n := range nodes {
+		counts[fmt.Sprintf("nodes of %d GPUs", n.GPU/1000)]++
+	}
 	for _, p := range pods {
-		cpu += p.CPU
-		gpus += p.GPU
-		qos[p.QoS]++
+		counts["millicores"] += p.CPU
+		counts["thousandths of GPUs"] += p.GPU
+		counts[p.QoS]++
+		counts[fmt.Sprintf("pods of up to %d GPUs", (p.GPU+999)/1000)]++
 	}
-	if cpu != 85_436_012 || gpus != 6_086_800 {
-		t.Errorf("pods ask for %dm CPUs and %dm GPUs, want 85436012m and 6086800m", cpu, gpus)
-	}
-	if diff := cmp.Diff(map[string]int{"LS": 4647, "Guaranteed": 7, "Burstable": 100, "BE": 3398}, qos); diff != "" {
-		t.Errorf("pods by QoS (-want +got):\n%s", diff)
+	for what, want := range map[string]int64{
+		"nodes of 0 GPUs": 310, "nodes of 2 GPUs": 518, "nodes of 4 GPUs": 54, "nodes of 8 GPUs": 617,
+		"millicores": 85_436_012, "thousandths of GPUs": 6_086_800,
+		"LS": 4647, "Guaranteed": 7, "Burstable": 100, "BE": 3398,
+		"pods of up to 0 GPUs": 1088, "pods of up to 1 GPUs": 6989, "pods of up to 8 GPUs": 44,
+	} {
+		if got := counts[what]; got < want*95/100 || got > want*105/100 {
+			t.Errorf("%s: the sample has %d, want within 5%% of %d", what, got, want)
+		}
 	}
 }
 
@@ -54,7 +61,7 @@ func TestBadTable(t *testing.T) {
 			t.Errorf("%q: error %v, want it to contain %q", table, err, want)
 		}
 	}
-	if err := readTable([]byte("not gzip"), func(*row) {}); err == nil {
+	if err := readTable([]byte("\x1f\x8bnot gzip"), func(*row) {}); err == nil {
 		t.Error("not gzip: no error")
 	}
 }

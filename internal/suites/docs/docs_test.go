@@ -18,7 +18,7 @@ func texts(t *testing.T, extension string) map[string]string {
 	t.Helper()
 	found := map[string]string{}
 	err := fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() || path.Ext(name) != extension || strings.HasSuffix(name, ".upstream.md") {
+		if err != nil || !entry.Type().IsRegular() || path.Ext(name) != extension {
 			return err
 		}
 		text, err := fs.ReadFile(repository, name)

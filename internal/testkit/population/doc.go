@@ -98,7 +98,7 @@ var Alibaba = Kind{
 	},
 }
 
-// Openb has nodes and pods of Alibaba's GPU cluster of 2023 (testdata/openb): its
+// Openb is like Alibaba's GPU cluster of 2023. It uses the generated sample in testdata/openb: its
 // nodes, again and again if there are to be more, and pods drawn from its list
 // but for those that take one of several models. How long they live is ours.
 var Openb = Kind{
@@ -140,7 +140,7 @@ func qualified(resources preemption.Resources) golden.Resources {
 
 var openbPods = must(trace.Pods())
 
-// must returns the value, as the trace is part of the repository.
+// must returns the value, as the sample is part of the repository.
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)

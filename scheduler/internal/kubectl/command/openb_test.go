@@ -1,10 +1,10 @@
 package command
 
 import (
+	"bytes"
 	"compress/gzip"
 	"encoding/csv"
 	"encoding/json"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -17,9 +17,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/testdata/openb"
 )
 
-// A real cluster, of 1,523 nodes and 8,152 pods, in seconds.
+// A generated cluster, of 1,523 nodes and 8,152 pods, in seconds.
 func TestOpenB(t *testing.T) {
 	objects := openB(t)
 	dump := writeList(t, objects)
@@ -49,7 +50,7 @@ func TestOpenB(t *testing.T) {
 func openB(t *testing.T) []runtime.Object {
 	t.Helper()
 	var nodes []*v1.Node
-	for _, row := range records(t, "openb_node_list_all_node.csv.gz") {
+	for _, row := range records(t, openb.Nodes) {
 		nodes = append(nodes, &v1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: row["sn"], Labels: map[string]string{"gpu-model": row["model"]}},
 			Status: v1.NodeStatus{Allocatable: v1.ResourceList{
@@ -69,7 +70,7 @@ func openB(t *testing.T) []runtime.Object {
 		free[i] = amounts(n.Status.Allocatable)
 	}
 	at := 0
-	for _, row := range records(t, "openb_pod_list_default.csv.gz") {
+	for _, row := range records(t, openb.Pods) {
 		p := openBPod(t, row)
 		need := amounts(p.Spec.Containers[0].Resources.Requests)
 		for range nodes {
@@ -125,14 +126,9 @@ func amounts(r v1.ResourceList) [3]int64 {
 }
 
 // records returns the rows of a file of the trace by column.
-func records(t *testing.T, name string) []map[string]string {
+func records(t *testing.T, file []byte) []map[string]string {
 	t.Helper()
-	f, err := os.Open("../../../../testdata/openb/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	z, err := gzip.NewReader(f)
+	z, err := gzip.NewReader(bytes.NewReader(file))
 	if err != nil {
 		t.Fatal(err)
 	}
