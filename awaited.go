@@ -2,6 +2,7 @@ package preemption
 
 import (
 	"cmp"
+	"context"
 	"slices"
 )
 
@@ -9,28 +10,40 @@ import (
 // may have no right to evict them. [Pod.AwaitedOn] marks those others. kube-scheduler has no such mark, so
 // nothing here changes its answers.
 
-// awaitedOn returns the pods that the nominees of any of these nodes wait for, the most important first.
-// A pending pod without a nomination is not awaited, because nothing says where it will run.
-func (c *Cluster) awaitedOn(nodes ...string) []*Pod {
-	var awaited []*Victim
+// markedFor lists, by node, the pods that its nominees may have to wait for. A pending pod without a nomination
+// is not among them, because nothing says where it will run. Neither is a stuck pod.
+func (e *Evaluator) markedFor(ctx context.Context, c *Cluster, preemptor *Pod, nodes map[string]bool) map[string][]*Victim {
+	marked := make(map[string][]*Victim)
 	for id := range c.awaited {
 		p := c.pods.at(id).pod
 		slot := c.byName[cmp.Or(p.NodeName, c.nominations[id])]
-		marks := func(node string) bool { return slices.Contains(p.AwaitedOn, node) }
-		if slot != nil && slices.ContainsFunc(nodes, marks) {
-			awaited = append(awaited, c.release.PodVictim(p, slot.node, c.groups))
+		wanted := slices.ContainsFunc(p.AwaitedOn, func(node string) bool { return nodes[node] })
+		if slot == nil || !wanted || ctx.Err() == nil && isStuck(e.Eligible, preemptor, p, slot.node) {
+			continue
+		}
+		v := c.release.PodVictim(p, slot.node, c.groups)
+		for _, node := range p.AwaitedOn {
+			if nodes[node] {
+				marked[node] = append(marked[node], v)
+			}
 		}
 	}
-	slices.SortFunc(awaited, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
-	return byImportance(awaited)
+	return marked
+}
+
+// waitingFor returns each of the marked pods once, the most important first.
+func waitingFor(marked []*Victim) []*Pod {
+	slices.SortFunc(marked, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
+	return byImportance(slices.Compact(marked))
 }
 
 // awaitedBy returns the marked pods that a preemptor may have to wait for.
-func (c *Cluster) awaitedBy(preemptor *Pod) []*Pod {
+func (e *Evaluator) awaitedBy(ctx context.Context, c *Cluster, preemptor *Pod) []*Pod {
 	if len(c.awaited) == 0 {
 		return nil
 	}
-	return c.awaitedOn(c.nominationOf(preemptor))
+	node := c.nominationOf(preemptor)
+	return waitingFor(e.markedFor(ctx, c, preemptor, map[string]bool{node: true})[node])
 }
 
 // outlastsMoves reports whether a node will still refuse a pod when the moves are done, as a cordoned one
@@ -41,8 +54,8 @@ func outlastsMoves(status Status) bool {
 
 // waitForMoves returns the result of a preemptor that waits for marked pods, and nil for any other. It waits
 // even if it fits elsewhere, because that room may be meant for another pod of the same plan.
-func (q *query) waitForMoves() *Result {
-	slot, awaited := q.nominatedTo(), q.cluster.awaitedBy(q.preemptor)
+func (q *query) waitForMoves(ctx context.Context) *Result {
+	slot, awaited := q.nominatedTo(), q.awaitedBy(ctx, q.cluster, q.preemptor)
 	if slot == nil || len(awaited) == 0 {
 		return nil
 	}

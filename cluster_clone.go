@@ -21,7 +21,7 @@ func (c *Cluster) Clone() *Cluster {
 		nominees:    maps.Clone(c.nominees),
 		leaving:     maps.Clone(c.leaving),
 		awaited:     maps.Clone(c.awaited),
-		groups:      &Groups{maps.Clone(c.groups.pod), maps.Clone(c.groups.composite), c.groups.custom, c.groups.raises},
+		groups:      c.groups.clone(),
 		namespaces:  maps.Clone(c.namespaces),
 	}
 	c.topology.cloneTo(&k.topology)
@@ -35,6 +35,12 @@ func (c *Cluster) Clone() *Cluster {
 	k.cloneBudgets(c)
 	k.engine = c.engine.clone(k)
 	return k
+}
+
+func (g *Groups) clone() *Groups {
+	clone := *g
+	clone.pod, clone.composite = maps.Clone(g.pod), maps.Clone(g.composite)
+	return &clone
 }
 
 // cloneSlots copies the nodes, with their lists of pods in memory of their own.

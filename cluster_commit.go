@@ -399,6 +399,7 @@ func (c *Cluster) charge(victims []int32) {
 // terminate puts copies that are terminating in the place of these bound pods.
 func (c *Cluster) terminate(victims []int32) {
 	var units []*groupUnit
+	var left []int32
 	for _, id := range victims {
 		e := c.pods.at(id)
 		leaving := *e.pod
@@ -411,8 +412,12 @@ func (c *Cluster) terminate(victims []int32) {
 		if u := c.unitOf[id]; u != nil && !slices.Contains(units, u) {
 			units = append(units, u)
 		}
+		if c.unitOf[id] != nil && c.groups.hasLeft(&leaving) {
+			left = append(left, id)
+		}
 	}
 	for _, u := range units {
 		c.renew(u)
 	}
+	c.rejoin(left)
 }

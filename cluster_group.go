@@ -154,17 +154,17 @@ func (c *Cluster) groupsWithPods(namespace string) []objectKey {
 	return keys
 }
 
-// followTenants ranks the pods of all groups again when the cluster has got its first tenant or lost
-// its last, because that decides whether groups raise their pods.
+// followTenants sorts the pods of all groups again when the cluster has got its first tenant or lost its
+// last. That decides whether groups raise their pods, and whether they keep their terminating ones.
 func (c *Cluster) followTenants() {
-	raises := c.beyondUpstream()
-	if raises == c.groups.raises {
+	tenants := c.hasTenants()
+	if tenants == c.groups.tenants {
 		return
 	}
 	keys := slices.SortedFunc(maps.Keys(c.inGroup), func(a, b objectKey) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
 	})
-	c.regroup(keys, func() { c.groups.raises = raises })
+	c.regroup(keys, func() { c.groups.raises, c.groups.tenants = c.beyondUpstream(), tenants })
 }
 
 // raisesAnyPod reports whether some bound pod counts at its group's priority instead of its own.
@@ -180,15 +180,15 @@ func (c *Cluster) raisesAnyPod() bool {
 // regroup makes a change to the groups and moves the bound pods of those of the
 // pod groups for which it means something: a group's pods share its walk up.
 func (c *Cluster) regroup(keys []objectKey, change func()) {
-	// Pods of two priorities tell whether the group has a say in theirs.
-	standing := func(key objectKey) (m [2]membership) {
-		for i, priority := range [...]int32{math.MinInt32, math.MaxInt32} {
-			p := &Pod{Namespace: key.namespace, Group: key.name, Priority: priority}
-			m[i], _ = c.release.membership(p, c.groups)
+	// Two pods tell whether the group has a say in priorities, and a third whether it keeps terminating pods.
+	standing := func(key objectKey) (m [3]membership) {
+		for i, p := range [...]Pod{{Priority: math.MinInt32}, {Priority: math.MaxInt32}, {Termination: TerminatingOther}} {
+			p.Namespace, p.Group = key.namespace, key.name
+			m[i], _ = c.release.membership(&p, c.groups)
 		}
 		return m
 	}
-	before := make([][2]membership, len(keys))
+	before := make([][3]membership, len(keys))
 	for i, key := range keys {
 		before[i] = standing(key)
 	}
@@ -199,6 +199,11 @@ func (c *Cluster) regroup(keys []objectKey, change func()) {
 			moved = append(moved, c.inGroup[key]...)
 		}
 	}
+	c.rejoin(moved)
+}
+
+// rejoin takes bound pods out of their units, and puts them into those that they belong to now.
+func (c *Cluster) rejoin(moved []int32) {
 	if len(moved) == 0 {
 		return
 	}

@@ -127,7 +127,8 @@ func (c *Cluster) replace(id int32, p *Pod, nominated string) error {
 	if oldNode == p.NodeName && oldNominated == nominatedTo(p, nominated) {
 		list := *c.residents(p, oldNominated)
 		place = slices.Index(list, old)
-		if same {
+		changesUnit := p.Group != "" && c.groups.hasLeft(old) != c.groups.hasLeft(p)
+		if same && !changesUnit {
 			c.swap(id, p, list, place)
 			return nil
 		}

@@ -136,6 +136,34 @@ func (e *Evaluator) sparingOwnGroups(c *Cluster, members ...*Pod) *Evaluator {
 	return &sparing
 }
 
+// settingStuckPodsApart returns the cluster to decide on. If an atomic group has a stuck pod, that is a clone in
+// which the pod has left its group, so that no search needs a rule of its own for it. The clone takes
+// milliseconds. With tenants none is needed, because there every terminating pod has left its group.
+func (e *Evaluator) settingStuckPodsApart(ctx context.Context, c *Cluster, preemptor *Pod) *Cluster {
+	if e.Eligible == nil || len(c.units) == 0 || c.hasTenants() {
+		return c
+	}
+	var ids []int32
+	for id := range c.leaving {
+		u := c.unitOf[id]
+		atomic := u != nil && u.key != groupKey{}
+		if atomic && ctx.Err() == nil && isStuck(e.Eligible, preemptor, c.pods.at(id).pod, c.slotOf(id).node) {
+			ids = append(ids, id)
+		}
+	}
+	if len(ids) == 0 {
+		return c
+	}
+	slices.Sort(ids)
+	apart := c.Clone()
+	apart.groups.stuck = make(map[*Pod]bool)
+	for _, id := range ids {
+		apart.groups.stuck[c.pods.at(id).pod] = true
+	}
+	apart.rejoin(ids)
+	return apart
+}
+
 func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {
 	if err := c.validatePending(preemptor); err != nil {
 		return err

@@ -138,6 +138,7 @@ func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, plann
 	if planner == nil {
 		planner = GivenPlacement{}
 	}
+	c = e.settingStuckPodsApart(ctx, c, g.preemptor())
 	q, err := e.sparingOwnGroups(c, g.Members...).newGangQuery(ctx, c, g)
 	if err != nil {
 		return nil, err
@@ -202,7 +203,15 @@ func (g *Gang) validate(c *Cluster) error {
 	return nil
 }
 
-// member reports whether a pod is one of the gang's.
-func (g *Gang) member(p *Pod) bool {
-	return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, p) })
+// membership returns a test for the gang's pods. It is asked about every nominee for every member, so it
+// does not search the list.
+func (g *Gang) membership() func(*Pod) bool {
+	byUID, byName := make(map[string]bool, len(g.Members)), make(map[objectKey]*Pod, len(g.Members))
+	for _, m := range g.Members {
+		byUID[m.UID], byName[objectKey{m.Namespace, m.Name}] = true, m
+	}
+	return func(p *Pod) bool {
+		namesake := byName[objectKey{p.Namespace, p.Name}]
+		return p.UID != "" && byUID[p.UID] || namesake != nil && samePod(namesake, p)
+	}
 }

@@ -54,7 +54,7 @@ func (q *gangQuery) displaces(p *gangPlan) bool {
 
 // nominatedTo reports whether a member is nominated to a node.
 func (q *gangQuery) nominatedTo(n *Node) bool {
-	return slices.ContainsFunc(q.cluster.nominated[n.Name], q.gang.member)
+	return slices.ContainsFunc(q.cluster.nominated[n.Name], q.sorted.isMember)
 }
 
 // inFirstDomainThatFits returns the plan of the first domain that takes all members, or else the best one.

@@ -6,21 +6,29 @@ func (q *gangQuery) waitForMoves() (*GangResult, error) {
 	if len(q.cluster.awaited) == 0 {
 		return nil, nil
 	}
-	var blocked []string
-	planned := q.nominatedNodes()
+	planned, names := q.nominatedNodes(), make(map[string]bool)
+	for _, n := range planned {
+		if n != nil {
+			names[n.Name] = true
+		}
+	}
+	marked := q.markedFor(q.ctx, q.cluster, q.preemptor, names)
+	nominated := q.nominations()
+	var awaited []*Victim
 	for i, n := range planned {
-		if n == nil || len(q.cluster.awaitedOn(n.Name)) == 0 {
+		if n == nil || marked[n.Name] == nil {
 			continue
 		}
-		status, err := q.statusOnNominated(i)
+		status, err := q.statusOn(i, nominated)
 		if err != nil || outlastsMoves(status) {
 			return nil, err
 		}
 		if !status.Fits() {
-			blocked = append(blocked, n.Name)
+			awaited = append(awaited, marked[n.Name]...)
+			marked[n.Name] = marked[n.Name][:0] // another member on the node adds none
 		}
 	}
-	if len(blocked) == 0 {
+	if len(awaited) == 0 {
 		return nil, nil
 	}
 	ready, err := q.ready(planned)
@@ -28,6 +36,6 @@ func (q *gangQuery) waitForMoves() (*GangResult, error) {
 		return nil, err
 	}
 	r := q.newResult(OutcomeWaiting, ReasonOngoing)
-	r.Waiting, r.Ready = q.cluster.awaitedOn(blocked...), ready
+	r.Waiting, r.Ready = waitingFor(awaited), ready
 	return r, nil
 }

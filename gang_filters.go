@@ -13,8 +13,9 @@ import (
 // Prepare returns nil for every member is absent.
 type gangFilters struct {
 	sortedFilters
-	gang    *Gang
-	present []Filter
+	gang     *Gang
+	isMember func(*Pod) bool
+	present  []Filter
 	// local says that no filter needs dry runs but NodeResources and NodePorts, so that nodes do
 	// not depend on each other.
 	local  bool
@@ -30,7 +31,7 @@ type gangFilters struct {
 
 // newGangFilters classifies the filters.
 func newGangFilters(ctx context.Context, filters []Filter, g *Gang, view View) (*gangFilters, error) {
-	f := &gangFilters{sortedFilters: sortFilters(filters), gang: g}
+	f := &gangFilters{sortedFilters: sortFilters(filters), gang: g, isMember: g.membership()}
 	f.onNode, f.kinds, f.local = make([][]NodeOnlyFilter, len(g.Members)), upTo(len(g.Members)), true
 	f.alike, f.builtin = upTo(len(g.Members)), true
 	concerned := make([]bool, len(f.own))
@@ -176,7 +177,7 @@ func (f *gangFilters) prepareBeside(m *Pod, view View, placed []*Node) (Prepared
 	if f.local {
 		return prepare(f.present, m, view)
 	}
-	shown := &placedView{View: view, gang: f.gang, members: make(map[*Node][]*Pod)}
+	shown := &placedView{View: view, isMember: f.isMember, members: make(map[*Node][]*Pod)}
 	for i, n := range placed {
 		if n != nil {
 			shown.members[n] = append(shown.members[n], f.gang.Members[i])
@@ -191,8 +192,8 @@ func (f *gangFilters) prepareBeside(m *Pod, view View, placed []*Node) (Prepared
 // placedView is a view with the members that are placed so far.
 type placedView struct {
 	View
-	gang    *Gang
-	members map[*Node][]*Pod
+	isMember func(*Pod) bool
+	members  map[*Node][]*Pod
 }
 
 func (v *placedView) PodsOn(n *Node) []*Pod {
@@ -204,7 +205,7 @@ func (v *placedView) PodsOn(n *Node) []*Pod {
 
 // NominatedTo leaves the members out: they are being placed anew.
 func (v *placedView) NominatedTo(node string) []*Pod {
-	return slices.DeleteFunc(slices.Clone(v.View.NominatedTo(node)), v.gang.member)
+	return slices.DeleteFunc(slices.Clone(v.View.NominatedTo(node)), v.isMember)
 }
 
 func (v *placedView) Release() Release {

@@ -14,12 +14,12 @@ import (
 func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 	c := q.cluster
 	seen := make(map[*Node]bool)
-	for i, m := range q.gang.Members {
-		n := c.Node(c.nominationOf(m))
+	nominated := q.nominations()
+	for i, n := range nominated {
 		if n == nil || seen[n] || c.slots[c.indexOf(n)].leaving == 0 {
 			continue
 		}
-		if inVain, err := q.waitsInVain(i); err != nil {
+		if inVain, err := q.waitsInVain(i, nominated); err != nil {
 			return nil, err
 		} else if inVain {
 			continue
@@ -40,22 +40,25 @@ func (q *gangQuery) leaving() (leaving []*Victim, err error) {
 
 // waitsInVain reports whether no eviction makes its nominated node feasible for a member, as when the
 // node has been cordoned. kube-scheduler's gangs wait all the same.
-func (q *gangQuery) waitsInVain(member int) (bool, error) {
+func (q *gangQuery) waitsInVain(member int, nominated []*Node) (bool, error) {
 	if !q.cluster.beyondUpstream() {
 		return false, nil
 	}
-	status, err := q.statusOnNominated(member)
+	status, err := q.statusOn(member, nominated)
 	return status.Code == Unresolvable, err
 }
 
-// statusOnNominated tests a member on its nominated node. Its affinity may need the earlier members, so these
-// are on theirs.
-func (q *gangQuery) statusOnNominated(member int) (Status, error) {
-	c := q.cluster
+// nominations returns the node that each member is nominated to, or nil.
+func (q *gangQuery) nominations() []*Node {
 	nodes := make([]*Node, len(q.gang.Members))
-	for i, m := range q.gang.Members[:member+1] {
-		nodes[i] = c.Node(c.nominationOf(m))
+	for i, m := range q.gang.Members {
+		nodes[i] = q.cluster.Node(q.cluster.nominationOf(m))
 	}
+	return nodes
+}
+
+// statusOn tests a member on its node. Its affinity may need the earlier members, so these are on theirs.
+func (q *gangQuery) statusOn(member int, nodes []*Node) (Status, error) {
 	test, err := q.startRun(member, nodes, nil)
 	if err != nil {
 		return Status{}, err
@@ -137,7 +140,7 @@ func (q *gangQuery) holding(m *Pod, n *Node) (held []*Pod) {
 	}
 	spared := q.sparesNominees && !q.nominatedTo(n)
 	for _, p := range q.cluster.nominated[n.Name] {
-		if (spared || q.holds(p, m, priority)) && !q.gang.member(p) {
+		if (spared || q.holds(p, m, priority)) && !q.sorted.isMember(p) {
 			held = append(held, p)
 		}
 	}

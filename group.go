@@ -56,6 +56,15 @@ type Groups struct {
 	composite map[objectKey]*CompositePodGroup
 	custom    bool // see [ClusterState.CustomGroups]
 	raises    bool // a group raises the priority of its running pods, as with custom groups or tenants
+	// With tenants every terminating pod has left its atomic group: waiting for it does not end the rest, and
+	// it does not shield them. Without tenants only the stuck pods have, for the length of one decision.
+	tenants bool
+	stuck   map[*Pod]bool
+}
+
+// hasLeft reports whether a pod is no longer evicted together with its atomic group.
+func (g *Groups) hasLeft(p *Pod) bool {
+	return g != nil && p.Termination != NotTerminating && (g.tenants || g.stuck[p])
 }
 
 // runsAt returns the priority that a bound pod counts at: its own, or its group's if that raises it.
@@ -137,7 +146,7 @@ func (r Release) membership(p *Pod, groups *Groups) (m membership, problem strin
 		if r.rules().membersRankAsGroup {
 			m.priority = g.priority // the highest found so far is the root
 		}
-		if g.mode == DisruptAll {
+		if g.mode == DisruptAll && !groups.hasLeft(p) {
 			m.unit, m.kind = key, key.kind
 		}
 		if g.parent == "" {

@@ -207,7 +207,7 @@ func (p *placing) test(j int, m *Pod) error {
 		return err
 	}
 	t, n := &p.tested[j], p.nodes[j]
-	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(p.holding(m, n), p.gang.member)}
+	test := fitTest{node: n, run: t.run, nominated: slices.DeleteFunc(p.holding(m, n), p.filters.isMember)}
 	status, err := test.fits()
 	t.known, t.score = true, 0
 	t.never = status.Code == Unresolvable && len(test.nominated) == 0

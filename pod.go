@@ -65,13 +65,14 @@ type Pod struct {
 	// AwaitedOn names the nodes whose nominees wait for this pod while it terminates. The package relocate
 	// sets it on the pods that it moves. A pod that is nominated to one of these nodes, and does not fit there
 	// yet, then waits and keeps its nomination. It does so whatever the priorities and Eligible say, and even if
-	// it fits elsewhere, but not if the node has become infeasible for good, as by a cordon.
+	// it fits elsewhere. The wait ends if the node becomes infeasible for good, as by a cordon, or if
+	// [SpareStuck] finds that this pod is stuck.
 	//
 	// A pending pod with this field is awaited for as long as it is nominated. relocate marks its stand-ins in
 	// this way, because a planned pod may need a moved pod's replacement for its affinity or topology spread.
 	//
 	// [Cluster.UpdatePod] keeps the list if the new version has nil here and the same NodeName. To end the
-	// wait for a pod that is stuck, update it with an empty list that is not nil.
+	// wait yourself, update the pod with an empty list that is not nil.
 	AwaitedOn []string
 	// Owner is the controller that makes another pod if this one goes.
 	Owner Owner
@@ -111,8 +112,9 @@ const (
 	PreemptNever
 )
 
-// Termination says whether a pod is being deleted, and why. Only a
-// termination by preemption makes a preemptor wait for the room it frees.
+// Termination says whether a pod is being deleted, and why. Only a termination by preemption gives a
+// nominated preemptor [OutcomeWaiting]. A decision may count on the room of any terminating pod, though; see
+// [Result.Terminating].
 type Termination uint8
 
 const (

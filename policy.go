@@ -210,19 +210,6 @@ func MinRunTime(now time.Time, atLeast time.Duration) func(*Pod, *Victim, *Node)
 	}
 }
 
-// SpareStuck returns an Eligible that spares victims with a pod that is stuck in termination: at the
-// time now, its [Pod.TerminatesAt] has passed by more than overdue. A pod without that time is never
-// stuck, so update a victim when its deletion timestamp is known.
-//
-// Use it with tenants and with [BestPlacement]. There, waiting for a terminating pod costs nothing, so
-// preemptors would choose a stuck pod and wait for it for ever.
-func SpareStuck(now time.Time, overdue time.Duration) func(*Pod, *Victim, *Node) bool {
-	stuck := func(p *Pod) bool {
-		return p.Termination != NotTerminating && !p.TerminatesAt.IsZero() && now.Sub(p.TerminatesAt) > overdue
-	}
-	return func(_ *Pod, v *Victim, _ *Node) bool { return !slices.ContainsFunc(v.Pods, stuck) }
-}
-
 // PriorityGap returns an Eligible that spares victims whose effective priority is
 // less than so much below the preemptor's.
 func PriorityGap(atLeast int32) func(*Pod, *Victim, *Node) bool {

@@ -47,24 +47,20 @@ func (c *Cluster) outside(v *Victim) bool {
 }
 
 // outranks is the priority rule without Eligible: a victim has a strictly lower priority, unless it is
-// reclaimed or has been evicted already. Reclaiming takes two queues and two pods that are inside the
-// quotas.
+// reclaimed or anybody may wait for it. Reclaiming takes two queues and two pods that are inside the quotas.
 func (c *Cluster) outranks(preemptor *Pod, anyPriority bool, v *Victim) bool {
 	priority := preemptor.Priority
-	notEvicted := func(p *Pod) bool { return !c.anyoneAwaits(p) }
-	if c.rankOf(v) < ceiling(priority, anyPriority) || !slices.ContainsFunc(v.Pods, notEvicted) {
+	if c.rankOf(v) < ceiling(priority, anyPriority) || c.anyoneAwaits(v.Pods[0]) {
 		return true
 	}
 	return v.Pods[0].Queue != preemptor.Queue && !c.outside(v) &&
 		c.standingOf(preemptor.Queue, priority) == reclaim.InQuota
 }
 
-// anyoneAwaits reports whether a preemptor of any priority may wait for a pod's room. With tenants that
-// is true of an evicted pod, because the alternative is to evict a running one while room is on its
-// way. A pod that was deleted for another reason keeps its priority: a finalizer may hold it for ever.
-func (c *Cluster) anyoneAwaits(p *Pod) bool {
-	return p.Termination == TerminatingByPreemption && c.hasTenants()
-}
+// anyoneAwaits reports whether a preemptor of any priority may wait for a pod's room. With tenants that is
+// true of every terminating pod, because the alternative is to evict a running one while room is on its way.
+// Such a pod is a victim by itself, and Eligible says whether it is stuck.
+func (c *Cluster) anyoneAwaits(p *Pod) bool { return p.Termination != NotTerminating && c.hasTenants() }
 
 // awaits reports whether a preemptor waits for an evicted pod on its nominated node.
 func (c *Cluster) awaits(priority int32, anyPriority bool, v *Victim) bool {

@@ -38,6 +38,7 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
+	c = e.settingStuckPodsApart(ctx, c, preemptor)
 	e = e.sparingOwnGroups(c, preemptor)
 	r, ok := e.preemptFew(ctx, c, preemptor)
 	if !ok {
@@ -61,7 +62,7 @@ func (e *Evaluator) sign(c *Cluster, r *Result) {
 
 // preemptFew decides without evaluating every node, and reports false where that cannot be done.
 func (e *Evaluator) preemptFew(ctx context.Context, c *Cluster, preemptor *Pod) (*Result, bool) {
-	if len(c.awaitedBy(preemptor)) > 0 {
+	if len(e.awaitedBy(ctx, c, preemptor)) > 0 {
 		return nil, false
 	}
 	if c.hasTenants() {
@@ -85,6 +86,7 @@ func (e *Evaluator) Examine(ctx context.Context, c *Cluster, preemptor *Pod) (*E
 	if err := e.validatePreemption(c, preemptor); err != nil {
 		return nil, err
 	}
+	c = e.settingStuckPodsApart(ctx, c, preemptor)
 	e = e.sparingOwnGroups(c, preemptor)
 	x, err := e.evaluate(ctx, c, preemptor, true)
 	if err != nil {

@@ -73,7 +73,7 @@ func (q *query) decide(ctx context.Context) (*Examination, error) {
 	if err := q.judgeAll(ctx); err != nil {
 		return nil, err
 	}
-	if waiting := q.waitForMoves(); waiting != nil {
+	if waiting := q.waitForMoves(ctx); waiting != nil {
 		x.Result = *waiting
 		return x, nil
 	}

@@ -16,11 +16,13 @@ import "fmt"
 //   - The claim rule: a pod evicts in another queue only if its own queue is within its guarantee once
 //     the pod runs. If that takes victims in its own queue too, all victims need a lower priority.
 //   - The priority rule: a victim in the preemptor's own queue needs a strictly lower priority.
-//   - The stay rule: a pod that would be a borrower itself does not evict pods of its own queue
-//     while that queue is within its guarantee.
+//   - The stay rule: a pod that would be a borrower itself, or that requests nothing guaranteed, does
+//     not evict the pods that its own queue holds within its guarantee.
 //   - The limit rule: the preemptor's queue and its parents stay within their limits. A queue that
 //     is over its limit already may stay as far over as it was.
 //   - The minimum rule: an elastic group gives up single pods down to its MinCount, or else it ends.
+//
+// Anybody may wait for the room of a terminating pod, unless Eligible refuses it; see [SpareStuck].
 //
 // A parent pools the guarantees of its children, and only a queue without children can have pods.
 // For the borrowed rule, each of the victim's parents that the preemptor does not share has to be

@@ -1,7 +1,5 @@
 package preemption
 
-import "slices"
-
 // A NodeCase is what [SelectVictimsOnNode] needs to know about one node. [Cluster.NodeCase] fills one in.
 // A scheduler with its own types can fill it in by hand; the example of [NewDryRun] shows how.
 type NodeCase struct {
@@ -24,7 +22,8 @@ type NodeCase struct {
 	// Release selects the Kubernetes minor whose rules for PDBs apply.
 	Release Release
 	// Eligible may spare victims that their priority does not protect. It is asked once for each node
-	// on which the victim has a pod, and one refusal spares the whole victim. Nil spares none.
+	// on which the victim has a pod, and one refusal spares the whole victim. Nil spares none. For a
+	// terminating pod of an atomic group, also see [SpareStuck].
 	Eligible func(preemptor *Pod, v *Victim, n *Node) bool
 	// AnyPriority lets Eligible alone say who may be evicted; see [Evaluator.AnyPriority].
 	AnyPriority bool
@@ -136,7 +135,14 @@ func SelectVictimsOnNode(c NodeCase) (Selection, error) {
 
 // potentialVictims returns the victims that the preemptor may evict, in a new slice.
 func (c *NodeCase) potentialVictims() []*Victim {
-	return slices.DeleteFunc(slices.Clone(c.Victims), func(v *Victim) bool { return !c.mayEvict(v) })
+	victims := make([]*Victim, 0, len(c.Victims))
+	for _, v := range c.Victims {
+		v = c.withoutStuckPods(v)
+		if v != nil && c.mayEvict(v) {
+			victims = append(victims, v)
+		}
+	}
+	return victims
 }
 
 func (c *NodeCase) mayEvict(v *Victim) bool {

@@ -243,11 +243,7 @@ func (b *nodeBounds) readUnit(index int32, node, i int, priority int32) {
 		}
 		p := c.pods.at(id).pod
 		cost := b.withCost(score.PlanOfPod(p.Priority, startOf(p.Start)), score.TotalOf(p.Cost))
-		item := boundItem{cost, access, none, none}
-		if c.isLeaving(id) {
-			item.cost = score.Free
-		}
-		b.add(id, item, func(dim int) int64 { return c.engine.amount(p, dim) })
+		b.add(id, boundItem{cost, access, none, none}, func(dim int) int64 { return c.engine.amount(p, dim) })
 	}
 }
 

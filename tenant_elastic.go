@@ -2,36 +2,24 @@ package preemption
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
 	"example.com/preemption/internal/reclaim"
 )
 
-// elasticEvictions returns the ways in which an elastic group may lose pods: each terminating pod, then
-// the end of the group, then each running pod that may go alone.
+// elasticEvictions returns the ways in which an elastic group may lose pods: its end, and then each pod that may
+// go alone. All its members are running, because a terminating pod has left the group.
 func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) (list []*eviction) {
-	c := t.cluster
-	g, running := &reclaim.Group{}, &Victim{Kind: whole.Kind, Group: whole.Group, Priority: math.MinInt32}
-	var ids []int32
+	c, g := t.cluster, &reclaim.Group{}
 	var spared []*Victim
 	required := 0
 	for i, p := range whole.Pods {
 		v := c.release.PodVictim(p, whole.Nodes[i], c.groups)
-		permitted := t.permits(v)
-		if p.Termination != NotTerminating {
-			if permitted {
-				list = append(list, t.newEviction(v, members[i:i+1]))
-			}
-			continue
-		}
-		running.join(p, whole.Nodes[i], v.Priority)
-		ids = append(ids, members[i])
 		if p.Required {
 			required++
 		}
-		if !permitted {
+		if !t.permits(v) {
 			spared = append(spared, v)
 		} else if !p.Required {
 			single := t.newEviction(v, members[i:i+1])
@@ -40,10 +28,10 @@ func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) 
 		}
 	}
 	least := max(minimum, required)
-	g.Surplus, g.EndTakesMore = max(len(ids)-least, 0), len(g.Singles) < len(ids)
-	if len(ids) > 0 && t.permitsEnd(spared, running.Pods, minimum) {
-		g.End = t.newEviction(running, ids)
-		g.End.Group, g.End.Unit = g, t.core(running.Pods, least)
+	g.Surplus, g.EndTakesMore = max(len(members)-least, 0), len(g.Singles) < len(members)
+	if t.permitsEnd(spared, whole.Pods, minimum) {
+		g.End = t.newEviction(whole, members)
+		g.End.Group, g.End.Unit = g, t.core(whole.Pods, least)
 		list = append(list, g.End)
 	}
 	if g.Surplus == 0 {

@@ -98,11 +98,11 @@ func (t *tenancy) survey() {
 // narrowed reports whether the survey has left legal plans out, so that no result is exact.
 func (t *tenancy) narrowed() bool { return len(t.plan.Forgone()) > 0 }
 
-// accessTo returns the access to a bound pod of some priority. It reads only a terminating pod.
+// accessTo returns the access to a bound pod of some priority, without reading the pod.
 func (t *tenancy) accessTo(id, priority int32, leaving bool) reclaim.Access {
 	q, governed := t.cluster.queueOf(id)
 	switch {
-	case leaving && t.cluster.anyoneAwaits(t.cluster.pods.at(id).pod):
+	case leaving && t.cluster.hasTenants():
 		return reclaim.Reclaimable
 	case priority >= ceiling(t.priority, t.evaluator.AnyPriority || t.plan.Reclaims(q)):
 		return reclaim.Barred

@@ -190,7 +190,7 @@ func (s *nodeSearch) inTheWay(p *Pod) bool {
 func (t *tenancy) describe(b reclaim.Breach) string {
 	tree := t.plan.Tree()
 	if b.Rule == reclaim.Priority && (b.Queue == quota.None || t.plan.Standing != reclaim.InQuota) {
-		return "Priority rule: other pods are not eligible, or of no lower priority, which counts outside the quotas"
+		return "Priority rule: outside the quotas a victim needs a lower priority, and no other eligible pod has one"
 	}
 	queue, resource := queueName(tree.Name(b.Queue)), ""
 	if b.Resource != reclaim.NoResource {
@@ -214,7 +214,9 @@ func (t *tenancy) describe(b reclaim.Breach) string {
 	case b.Rule == reclaim.Borrowed && resource == "":
 		return "Borrowed rule: the pods of " + queue + " hold none of the guaranteed resources that are requested"
 	case b.Rule == reclaim.Borrowed:
-		return "Borrowed rule: " + queue + " holds what would have to be evicted within its guarantee of " + resource
+		return "Borrowed rule: " + queue + " keeps these pods, because its guarantee of " + resource + " protects them"
+	case resource == "":
+		return "Stay rule: the preemptor requests nothing that is guaranteed, so it cannot evict the guaranteed pods of " + queue
 	}
 	return "Stay rule: " + queue + " would be over its guarantee of " + resource + ", so the pods within it stay"
 }

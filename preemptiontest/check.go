@@ -157,7 +157,7 @@ func (c *check) needsAll(k *preemption.Candidate) bool {
 
 // potential returns what may be evicted from a node, most important first.
 func (c *check) potential(n *preemption.Node) []*preemption.Victim {
-	victims := slices.DeleteFunc(c.Release.Victims(n, c.view, c.Groups), func(v *preemption.Victim) bool {
+	victims := slices.DeleteFunc(c.rules.victimsOn(n, c.view, c.Release, c.Groups, &c.Evaluator, c.preemptor), func(v *preemption.Victim) bool {
 		spared := func(on *preemption.Node) bool { return !c.Evaluator.Eligible(c.preemptor, v, on) }
 		return !outranks(&c.Evaluator, c.preemptor.Priority, v.Priority) || c.rules.isOwn(v, c.preemptor) ||
 			c.Evaluator.Eligible != nil && slices.ContainsFunc(v.Nodes, spared)

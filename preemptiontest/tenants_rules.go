@@ -53,7 +53,7 @@ func newTenants(c *preemption.Cluster, e *preemption.Evaluator, g *preemption.Ga
 	}
 	seen := podSet{}
 	for _, n := range c.Nodes() {
-		for _, v := range c.Release().Victims(n, c, c.Groups()) {
+		for _, v := range t.victimsOn(n, c, c.Release(), c.Groups(), e, t.asker()) {
 			u := unit{Victim: v}
 			for _, g := range state.PodGroups {
 				if v.Kind == preemption.KindPodGroup && g.Name == v.Group && g.Namespace == v.Pods[0].Namespace {
@@ -383,7 +383,8 @@ func (t *tenants) staying(members []*preemption.Pod) func(pods ...*preemption.Po
 	holds := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool {
 		return t.holdsAt(p) < t.gang.Priority
 	})
-	if !t.needsClaim() || !t.borrows(t.home, members, t.useBy(t.left(t.evictable), holds, members)) {
+	unprotected := len(t.governed(members)) == 0 || t.borrows(t.home, members, t.useBy(t.left(t.evictable), holds, members))
+	if !t.needsClaim() || !unprotected {
 		return func(...*preemption.Pod) bool { return false }
 	}
 	before := t.useBy(t.left(nil))
@@ -423,6 +424,16 @@ func (t *tenants) mayGoAtEnd(u unit, p *preemption.Pod) bool {
 	return t.permits(unit{Victim: ending})
 }
 
+// asker returns the pod that Eligible is shown for the gang.
+func (t *tenants) asker() *preemption.Pod {
+	asker := t.gang.Members[0]
+	if asker.Priority != t.gang.Priority {
+		asker = asker.Clone()
+		asker.Priority = t.gang.Priority
+	}
+	return asker
+}
+
 // permits is the priority rule.
 func (t *tenants) permits(u unit) bool {
 	if u.minimum > 0 {
@@ -430,16 +441,10 @@ func (t *tenants) permits(u unit) bool {
 	}
 	queue, rank, eligible := u.Pods[0].Queue, t.rank(u.Victim), t.evaluator.Eligible
 	reclaimed := queue != t.home && !t.outside(queue, rank) && !t.outside(t.home, t.gang.Priority)
-	asker := t.gang.Members[0]
-	if asker.Priority != t.gang.Priority {
-		asker = asker.Clone()
-		asker.Priority = t.gang.Priority
-	}
+	asker := t.asker()
 	spared := func(n *preemption.Node) bool { return eligible != nil && !eligible(asker, u.Victim, n) }
-	evicted := t.hasTenants && !slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool {
-		return p.Termination != preemption.TerminatingByPreemption
-	})
-	return (reclaimed || evicted || outranks(t.evaluator, t.gang.Priority, rank)) &&
+	onItsWay := t.hasTenants && len(running(u.Pods)) == 0
+	return (reclaimed || onItsWay || outranks(t.evaluator, t.gang.Priority, rank)) &&
 		!slices.ContainsFunc(u.Pods, func(p *preemption.Pod) bool { return p.Queue != queue }) &&
 		!slices.ContainsFunc(t.gang.Members, func(m *preemption.Pod) bool { return t.isOwn(u.Victim, m) }) &&
 		!slices.ContainsFunc(u.Nodes, spared)

@@ -29,13 +29,14 @@ func TestWaitsForAnEvictedPodOfAnyPriority(t *testing.T) {
 	}
 }
 
-// A finalizer may hold a pod that its owner has deleted, so only a higher priority waits for it.
-func TestDeletedPodKeepsItsPriority(t *testing.T) {
-	deleted := pod("deleted", "ads", "a1", 100, gpus(8))
-	deleted.Termination = preemption.TerminatingOther
-	c := cluster(t, roomOnItsWay(deleted))
-	wantDeleted(t, askEveryWay(t, byDefault, c, pod("train", "ads", "", 100, gpus(8))), "borrower")
-	wantDeleted(t, askEveryWay(t, byDefault, c, pod("train", "ads", "", 101, gpus(8))))
+// Why a pod terminates makes no difference, and neither does its priority.
+func TestAnybodyMayWaitForADeletedPod(t *testing.T) {
+	for _, priority := range list[int32](100, 200, 2_000_000_000) {
+		c := cluster(t, roomOnItsWay(deleted(time.Minute, pod("deleted", "ads", "a1", priority, gpus(8)))))
+		wantDeleted(t, askEveryWay(t, sparingStuck, c, pod("train", "ads", "", 100, gpus(8))))
+		c = cluster(t, roomOnItsWay(deleted(-time.Hour, pod("stuck", "ads", "a1", priority, gpus(8)))))
+		wantDeleted(t, askEveryWay(t, sparingStuck, c, pod("train", "ads", "", 100, gpus(8))), "borrower")
+	}
 }
 
 func TestSpareStuckEndsTheWaitOnlyForAnOverduePod(t *testing.T) {

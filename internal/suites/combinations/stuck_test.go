@@ -1,0 +1,156 @@
+package combinations
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+var sparingStuck = preemption.Evaluator{Eligible: preemption.SpareStuck(noon, 2*time.Minute)}
+
+// deleted marks a pod as deleted by its owner. Its grace period ends so long after noon.
+func deleted(left time.Duration, p *preemption.Pod) *preemption.Pod {
+	p.Termination, p.TerminatesAt = preemption.TerminatingOther, noon.Add(left)
+	return p
+}
+
+// jobWithAStuckPod fills three nodes with an atomic group. Its pod on a3 is stuck.
+func jobWithAStuckPod(queue string) state {
+	return state{
+		Nodes: machines("a1", "a2", "a3"), PodGroups: list(group("old", 0)),
+		Pods: inGroup("old", pod("old0", queue, "a1", 0, gpus(8)), pod("old1", queue, "a2", 0, gpus(8)),
+			deleted(-time.Hour, pod("stuck", queue, "a3", 0, gpus(8)))),
+	}
+}
+
+// everyKindOfCluster returns a state with kube-scheduler's rules, with custom groups and with queues, by the queue
+// that a preemptor is in.
+func everyKindOfCluster(of func(queue string) state) map[string][]state {
+	older, custom, shared := of(""), of(""), of("lab")
+	older.Release, custom.CustomGroups = preemption.Release137, true
+	shared.Queues = list(queue("ads", gpus(24)), queue("lab", nil))
+	return map[string][]state{"": {of(""), older, custom}, "ads": {shared, padded("lab", shared)}}
+}
+
+func TestStuckPodDoesNotShieldItsGroup(t *testing.T) {
+	for home, states := range everyKindOfCluster(jobWithAStuckPod) {
+		for _, s := range states {
+			c := cluster(t, s)
+			wantDeleted(t, askEveryWay(t, sparingStuck, c, pod("train", home, "", 100, gpus(8))), "old0", "old1")
+			wantDeleted(t, askPlanners(t, sparingStuck, c, gang("job", 100, pods(2, "job", home, "", 100, gpus(8))...)), "old0", "old1")
+			// The stuck pod's room stays taken.
+			wantNoPlan(t, askPlanners(t, sparingStuck, c, gang("job", 100, pods(3, "job", home, "", 100, gpus(8))...)))
+		}
+	}
+}
+
+func TestProtectedRunningPodStillShieldsItsGroup(t *testing.T) {
+	for home, states := range everyKindOfCluster(jobWithAStuckPod) {
+		for _, s := range states {
+			s.Pods[1].Labels = map[string]string{"keep": "yes"}
+			e := preemption.Evaluator{
+				Eligible: preemption.EligibleIfAll(sparingStuck.Eligible, preemption.SpareSelected(selecting(s.Pods[1]))),
+			}
+			wantNoPlan(t, askEveryWay(t, e, cluster(t, s), pod("train", home, "", 100, gpus(8))))
+		}
+	}
+}
+
+func TestComposedFunctionsSetAStuckPodApart(t *testing.T) {
+	c, train := cluster(t, jobWithAStuckPod("")), pod("train", "", "", 100, gpus(8))
+	filters, err := preemption.All(preemption.DefaultFilters()...).Prepare(train, c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for node, victims := range map[string]string{"a1": "[old0 old1]", "a3": "[]"} {
+		nodeCase, err := c.NodeCase(train, c.Node(node), filters)
+		if err != nil {
+			t.Fatal(err)
+		}
+		nodeCase.Eligible = sparingStuck.Eligible
+		s, err := preemption.SelectVictimsOnNode(nodeCase)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want(t, "victims on "+node, fmt.Sprint(names((&preemption.Candidate{Victims: s.Victims}).Pods())), victims)
+		want(t, "feasible on "+node, s.Status.Fits(), node == "a1")
+	}
+}
+
+func TestRestartedJobWaitsForItsOldPods(t *testing.T) {
+	old := inGroup("job", deleted(20*time.Second, pod("old0", "ads", "a1", 100, gpus(8))),
+		deleted(20*time.Second, pod("old1", "ads", "a2", 100, gpus(8))))
+	s := state{
+		Nodes: machines("a1", "a2", "a3", "a4"), PodGroups: list(group("job", 0)),
+		Queues: list(queue("ads", gpus(16)), queue("lab", nil)),
+		Pods:   append(old, pod("guest0", "lab", "a3", 0, gpus(8)), pod("guest1", "lab", "a4", 0, gpus(8))),
+	}
+	for _, s := range list(s, padded("lab", s)) {
+		c, job := cluster(t, s), gang("job", 100, pods(2, "new", "ads", "", 100, gpus(8))...)
+		for range 3 { // it keeps its nodes from one cycle to the next
+			wantDeleted(t, askPlanners(t, sparingStuck, c, job))
+			r := askGang(t, sparingStuck, c, job, nil)
+			want(t, "nodes", sortedNodes(r.Assignments), "a1 a2")
+			commitGang(t, c, r)
+		}
+	}
+}
+
+func TestWaitingForOnePodOfAGroupDoesNotEndTheRest(t *testing.T) {
+	s := jobWithAStuckPod("lab")
+	s.Queues = list(queue("ads", gpus(8)), queue("lab", nil))
+	c := cluster(t, s)
+	running := s.Pods[2].Clone()
+	running.Termination = preemption.NotTerminating
+	for _, step := range []struct {
+		version *preemption.Pod
+		victims []string
+	}{{running, list("old0", "old1", "stuck")}, {deleted(time.Minute, running.Clone()), nil}} {
+		if err := c.UpdatePod(step.version); err != nil {
+			t.Fatal(err)
+		}
+		wantDeleted(t, askEveryWay(t, sparingStuck, c, pod("train", "ads", "", 100, gpus(8))), step.victims...)
+	}
+
+	// Without tenants the group is one victim again, as in kube-scheduler.
+	plain := jobWithAStuckPod("")
+	deleted(time.Minute, plain.Pods[2])
+	plain.Queues = list(queue("unused", nil))
+	c = cluster(t, plain)
+	if err := c.RemoveQueue("unused"); err != nil {
+		t.Fatal(err)
+	}
+	wantDeleted(t, askEveryWay(t, sparingStuck, c, pod("train", "", "", 100, gpus(8))), "old0", "old1")
+}
+
+// The other protections refuse the moved pod from the start, which must neither end the wait nor hide that it is stuck.
+func TestOnlyAStuckPodEndsTheWaitForAMove(t *testing.T) {
+	labels := map[string]string{"keep": "yes"}
+	protections := list(preemption.PriorityGap(50), preemption.SpareSelected(&preemption.Selector{MatchLabels: labels}),
+		preemption.MinRunTime(noon, time.Hour))
+	for _, queues := range list(nil, list(queue("unused", nil))) {
+		for count := range len(protections) + 1 {
+			e := preemption.Evaluator{Eligible: preemption.EligibleIfAll(append(slices.Clone(protections[:count]), sparingStuck.Eligible)...)}
+			for left, outcome := range map[time.Duration]preemption.Outcome{time.Minute: preemption.OutcomeWaiting, -time.Hour: preemption.OutcomeFits} {
+				moved := evicted(deleted(left, pod("moved", "", "a1", 0, gpus(4))))
+				moved.AwaitedOn, moved.Labels, moved.Start = list("a1"), labels, noon
+				job := nominee("job", "", "a1", 0, gpus(8))
+				c := cluster(t, state{Nodes: machines("a1", "a2"), Queues: queues, Pods: list(moved, job)})
+				for _, a := range askEveryWay(t, e, c, job) {
+					want(t, fmt.Sprint(a.by, " with ", count, " protections and ", left, " left"), a.outcome, outcome)
+				}
+			}
+		}
+	}
+}
+
+// A small pod arrives while a1 is being cleared. It fits there first, but also on a2.
+func TestSmallPodLeavesTheClearedNodeAlone(t *testing.T) {
+	moved := evicted(pod("moved", "", "a1", 5, gpus(4)))
+	moved.AwaitedOn = list("a1")
+	c := cluster(t, state{Nodes: machines("a1", "a2"), Pods: list(moved, nominee("job", "", "a1", 0, gpus(8)))})
+	want(t, "its node", placeEveryWay(t, byDefault, c, pod("small", "", "", 5, gpus(1))), "a2")
+}
