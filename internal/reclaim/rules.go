@@ -253,9 +253,10 @@ func (l *lending) Asked(r int) bool { return l.requested[r] > 0 && l.use.Governe
 // WasOver reports whether the running pods of a queue were over its guarantee before the plan.
 func (p *Plan) WasOver(q, r int) bool { return p.before.OverWithout(p.reserved, q, r) > 0 }
 
-// Stays is the stay rule: members that would borrow even without every pod of their queue that they may
-// evict spare the units that it holds within its guarantee. Otherwise a small pod reclaims, a large
-// one of its queue replaces it and borrows, and the other queue does the same, in a cycle.
+// Stays is the stay rule: members that no guarantee would protect spare the units that their queue holds within
+// its guarantee. That goes for members that request nothing governed, and for those that would borrow even without
+// every pod of their queue that they may evict. Otherwise a small pod reclaims, an unprotected one of its queue
+// replaces it, another queue evicts that one, and the small pod reclaims again, in a cycle.
 func (p *Plan) Stays(unit, members []int64) Breach {
 	if !p.needsClaim() || !p.use.Governs(unit) {
 		return Breach{}
@@ -264,6 +265,9 @@ func (p *Plan) Stays(unit, members []int64) Breach {
 		if p.use.Counted(p.Queue, unit, r) && p.WasOver(p.Queue, r) {
 			return Breach{}
 		}
+	}
+	if !p.use.Governs(members) {
+		return Breach{Rule: Stay, Queue: p.Queue, Resource: NoResource}
 	}
 	for r, amount := range members {
 		if p.use.Counted(p.Queue, members, r) && p.overFloor(r, amount) {

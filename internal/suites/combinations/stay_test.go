@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -90,4 +91,20 @@ func (r *rivalRun) Fits() (preemption.Status, error) {
 		return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"the rival runs"}}, nil
 	}
 	return preemption.Status{}, nil
+}
+
+func TestPodWithoutAGPUSparesItsTeamsGuaranteedPods(t *testing.T) {
+	s := state{Nodes: machines("a1"), Queues: list(queue("ads", gpus(8))), Pods: list(pod("train", "ads", "a1", 0, size(8, 96)))}
+	urgent := pod("urgent", "ads", "", 100, size(0, 4))
+	wantNoPlan(t, askEveryWay(t, byDefault, cluster(t, s), urgent))
+	x, err := byDefault.Examine(t.Context(), cluster(t, s), urgent)
+	if err != nil || !strings.Contains(x.Message(), "Stay rule: the preemptor requests nothing that is guaranteed") {
+		t.Errorf("the refusal is %q with error %v, want the stay rule", x.Message(), err)
+	}
+
+	// It still evicts what the team has borrowed, and guaranteed pods if its cpu is guaranteed too.
+	for _, guarantee := range list(gpus(4), size(8, 96)) {
+		s.Queues = list(queue("ads", guarantee))
+		wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), urgent), "train")
+	}
 }

@@ -61,64 +61,90 @@ func contended(t *testing.T, seed uint64) simulate.World {
 	return w
 }
 
-// circleSeed is the one cluster that runs into the circle of TestCircleThroughByPriorityQueueIsReported.
-const circleSeed = 479
+// Two teams are guaranteed only GPUs, on one node that is short of cpu. In each of these lists, the second pod has no
+// GPU. It would start a circle if it could evict the first, which is a guaranteed pod of its own team.
+var (
+	circleThroughOld = []replica{{0, "a", 0, 4, 8}, {1, "a", 1, 0, 8}, {2, "old", 2, 0, 8}, {3, "b", 3, 6, 8}}
+	circleOfTwoTeams = []replica{{0, "b", 0, 4, 2}, {2, "b", 1, 0, 2}, {0, "a", 2, 2, 1}, {0, "a", 3, 2, 4}, {2, "a", 0, 2, 1}}
+)
 
-// The rules do not rule out every cycle, but only a known one is left among these clusters.
+// provoking returns one of those clusters with a few changes.
+func provoking(t *testing.T, seed uint64) simulate.World {
+	r := rand.New(rand.NewPCG(seed, 2))
+	replicas := slices.Clone([][]replica{circleThroughOld, circleOfTwoTeams}[r.IntN(2)])
+	for range 1 + r.IntN(4) {
+		x := &replicas[r.IntN(len(replicas))]
+		switch r.IntN(4) {
+		case 0:
+			x.minute = r.IntN(4)
+		case 1:
+			x.priority = r.Int32N(5)
+		case 2:
+			x.gpus = r.Int64N(7)
+		default:
+			x.cpu = 1 + r.Int64N(8)
+		}
+	}
+	return oneNode(t, replicas...)
+}
+
+// A replica arrives after so many minutes, and is created again whenever it is evicted.
+type replica struct {
+	minute    int
+	queue     string
+	priority  int32
+	gpus, cpu int64
+}
+
+func oneNode(t *testing.T, replicas ...replica) simulate.World {
+	half := preemption.Resources{"gpu": 4}
+	w := simulate.World{Cluster: fixture.NewCluster(t, preemption.ClusterState{
+		Nodes: []*preemption.Node{
+			{Name: "n", Allocatable: preemption.Resources{"gpu": 8, preemption.CPU: 8, preemption.PodCount: 99}},
+		},
+		Queues: []*preemption.Queue{{Name: "a", Guarantee: half}, {Name: "b", Guarantee: half}, {Name: "old", ByPriority: true}},
+	})}
+	for i, r := range replicas {
+		name := fmt.Sprint("p", i)
+		w.Arrivals = append(w.Arrivals, simulate.Arrival{At: time.Duration(r.minute) * time.Minute, Pod: &preemption.Pod{
+			Name: name, UID: name, Owner: preemption.Owner{Kind: "ReplicaSet", Name: name}, Queue: r.queue, Priority: r.priority,
+			Requests: preemption.Resources{"gpu": r.gpus, preemption.CPU: r.cpu}, GracePeriod: 30 * time.Second,
+		}})
+	}
+	return w
+}
+
+func wantSettled(t *testing.T, name string, w simulate.World) *simulate.Report {
+	t.Helper()
+	r, err := simulate.Run(fixture.Strict(t), w)
+	if err != nil {
+		t.Fatalf("%s: %v", name, err)
+	}
+	if r.End != simulate.Settled {
+		t.Errorf("%s: %s", name, r.Ending())
+	}
+	return r
+}
+
+// The rules do not rule out every cycle, but none of these clusters has one.
 func TestClustersSettle(t *testing.T) {
 	t.Parallel()
-	clusters, evicting, gangs, endless := size.Of(150, 6000), 0, 0, 0
+	clusters, evicting, gangs := size.Of(150, 6000), 0, 0
 	for seed := range uint64(clusters) {
-		r, err := simulate.Run(fixture.Strict(t), contended(t, seed))
-		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
+		wantSettled(t, fmt.Sprint("provoking, seed ", seed), provoking(t, seed))
+		r := wantSettled(t, fmt.Sprint("seed ", seed), contended(t, seed))
 		evicting += min(len(r.Preemptions), 1)
 		if slices.ContainsFunc(r.Preemptions, func(p simulate.Preemption) bool { return p.Gang != nil }) {
 			gangs++
 		}
-		if r.End != simulate.Settled {
-			endless++
-		}
-		if settled := r.End == simulate.Settled; settled == (seed == circleSeed) {
-			t.Errorf("seed %d: %s", seed, r.Ending())
-		}
 	}
-	t.Logf("%d clusters, %d with evictions, %d by gangs; %d never settle", clusters, evicting, gangs, endless)
+	t.Logf("%d clusters of each kind; of the contended ones %d have evictions, %d by gangs", clusters, evicting, gangs)
 	if evicting < clusters/3 || gangs < clusters/10 {
 		t.Error("want evictions in a third, and by gangs in a tenth")
 	}
 }
 
-// This is the circle of docs/tenants.md. The node holds three of the four pods, and each may evict the next.
-func TestCircleThroughByPriorityQueueIsReported(t *testing.T) {
-	settles := func(guaranteeOfAds preemption.Resources) bool {
-		allocatable := preemption.Resources{"gpu": 8, preemption.CPU: 6, preemption.PodCount: 99}
-		w := simulate.World{Cluster: fixture.NewCluster(t, preemption.ClusterState{
-			Nodes: []*preemption.Node{{Name: "n", Allocatable: allocatable}},
-			Queues: []*preemption.Queue{
-				{Name: "ads", Guarantee: guaranteeOfAds}, {Name: "research"}, {Name: "old", ByPriority: true}},
-		})}
-		for priority, x := range []struct {
-			queue string
-			gpus  int64
-		}{{"ads", 1}, {"ads", 0}, {"old", 1}, {"research", 1}} {
-			name := fmt.Sprint("p", priority)
-			w.Arrivals = append(w.Arrivals, simulate.Arrival{Pod: &preemption.Pod{
-				Name: name, UID: name, Owner: preemption.Owner{Kind: "ReplicaSet", Name: name}, Queue: x.queue,
-				Priority: int32(priority), Requests: preemption.Resources{"gpu": x.gpus, preemption.CPU: 2},
-			}})
-		}
-		r, err := simulate.Run(fixture.Strict(t), w)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return r.End == simulate.Settled
-	}
-	if settles(preemption.Resources{"gpu": 4}) {
-		t.Error("the circle is not reported")
-	}
-	if !settles(preemption.Resources{"gpu": 4, preemption.CPU: 4}) {
-		t.Error("it does not settle although ads is guaranteed its cpu too")
-	}
+func TestPodWithoutAGuaranteeStartsNoCircle(t *testing.T) {
+	wantSettled(t, "through a ByPriority queue", oneNode(t, circleThroughOld...))
+	wantSettled(t, "between two teams", oneNode(t, circleOfTwoTeams...))
 }
