@@ -11,12 +11,12 @@ import (
 const hostnameLabel = "kubernetes.io/hostname"
 
 // Pinned reports whether the pod is tied to one node, so that its replacement could run nowhere
-// else. A pod is pinned if a DaemonSet owns it, or if its node selector or its required node affinity
-// selects a single node by name or by the label kubernetes.io/hostname.
+// else. A pod is pinned if a DaemonSet owns it, if it is a static pod (its owner is a Node), or if its node
+// selector or its required node affinity selects a single node by name or by the label kubernetes.io/hostname.
 //
 // Only the pod is read. A local volume, or a custom label that one node has, does not pin it.
 func (p *Pod) Pinned() bool {
-	if _, selected := p.NodeSelector[hostnameLabel]; selected || p.Owner.Kind == "DaemonSet" {
+	if _, selected := p.NodeSelector[hostnameLabel]; selected || p.Owner.Kind == "DaemonSet" || p.Owner.Kind == "Node" {
 		return true
 	}
 	// A node has to match only one of the terms, so all of them have to name the same node.
