@@ -87,8 +87,9 @@ func (list *offers) mayDisplace(p *pod, o offer) bool {
 	if !p.mayMove() || slices.Contains(o.spared, p) {
 		return false
 	}
-	// The pods of a unit may also use the room that the unit leaves, so holes say nothing about them.
-	return list.chain > 1 || !p.movesAlone() || list.holes.take(p.want)
+	// A pod of a group could also take the room that its group leaves. But if no hole takes it, the nodes of every
+	// running gang would look cheap, be tried first, and use up the search.
+	return list.chain > 1 || list.holes.take(p.want)
 }
 
 // holes summarizes the free room in the cluster: a request that none of them takes fits on no node.

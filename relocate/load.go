@@ -59,7 +59,7 @@ func (d *draft) addBound(bound *preemption.Pod, s *site) {
 	switch {
 	case bound.Termination == preemption.NotTerminating:
 		p := d.addResident(bound, s)
-		p.movable = accepted && p.Priority < criticalPriority && d.limits.allowRestart(bound)
+		p.movable = accepted && p.Priority < criticalPriority && !bound.Pinned() && d.limits.allowRestart(bound)
 		d.enter(p)
 		d.addRunning(p)
 	case accepted:

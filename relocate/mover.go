@@ -15,7 +15,8 @@ type Mover struct {
 	// if it is not among them, because resource requests always have to fit.
 	Filters []preemption.Filter
 	// Movable says which bound pods may be restarted. It is required. A terminating pod that it accepts counts
-	// as gone, so refuse the pods that are stuck in termination.
+	// as gone, so refuse the pods that are stuck in termination. A system-critical pod, or one that is
+	// [preemption.Pod.Pinned] to its node, is never moved.
 	Movable func(*preemption.Pod) bool
 	// Within returns the key of a node label, such as a rack, if the group of a running pod has to stay on
 	// nodes with one value of that label. Otherwise it returns "". Nil keeps no group together.
