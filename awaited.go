@@ -10,31 +10,24 @@ import (
 // may have no right to evict them. [Pod.AwaitedOn] marks those others. kube-scheduler has no such mark, so
 // nothing here changes its answers.
 
-// markedFor lists, by node, the pods that its nominees may have to wait for. A pending pod without a nomination
-// is not among them, because nothing says where it will run. Neither is a stuck pod.
-func (e *Evaluator) markedFor(ctx context.Context, c *Cluster, preemptor *Pod, nodes map[string]bool) map[string][]*Victim {
-	marked := make(map[string][]*Victim)
+// awaitedOn returns the pods that the nominees of any of these nodes wait for, the most important first. A stuck
+// pod is not awaited. Nor is a pending pod without a nomination, because nothing says where it will run.
+func (e *Evaluator) awaitedOn(ctx context.Context, c *Cluster, preemptor *Pod, nodes map[string]bool) []*Pod {
+	var awaited []*Victim
 	for id := range c.awaited {
 		p := c.pods.at(id).pod
 		slot := c.byName[cmp.Or(p.NodeName, c.nominations[id])]
-		wanted := slices.ContainsFunc(p.AwaitedOn, func(node string) bool { return nodes[node] })
-		if slot == nil || !wanted || ctx.Err() == nil && isStuck(e.Eligible, preemptor, p, slot.node) {
+		if slot == nil || !marksAny(p, nodes) || ctx.Err() == nil && isStuck(e.Eligible, preemptor, p, slot.node) {
 			continue
 		}
-		v := c.release.PodVictim(p, slot.node, c.groups)
-		for _, node := range p.AwaitedOn {
-			if nodes[node] {
-				marked[node] = append(marked[node], v)
-			}
-		}
+		awaited = append(awaited, c.release.PodVictim(p, slot.node, c.groups))
 	}
-	return marked
+	slices.SortFunc(awaited, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
+	return byImportance(awaited)
 }
 
-// waitingFor returns each of the marked pods once, the most important first.
-func waitingFor(marked []*Victim) []*Pod {
-	slices.SortFunc(marked, func(a, b *Victim) int { return compareSeats(a.Pods[0], b.Pods[0]) })
-	return byImportance(slices.Compact(marked))
+func marksAny(p *Pod, nodes map[string]bool) bool {
+	return slices.ContainsFunc(p.AwaitedOn, func(node string) bool { return nodes[node] })
 }
 
 // awaitedBy returns the marked pods that a preemptor may have to wait for.
@@ -42,8 +35,7 @@ func (e *Evaluator) awaitedBy(ctx context.Context, c *Cluster, preemptor *Pod) [
 	if len(c.awaited) == 0 {
 		return nil
 	}
-	node := c.nominationOf(preemptor)
-	return waitingFor(e.markedFor(ctx, c, preemptor, map[string]bool{node: true})[node])
+	return e.awaitedOn(ctx, c, preemptor, map[string]bool{c.nominationOf(preemptor): true})
 }
 
 // outlastsMoves reports whether a node will still refuse a pod when the moves are done, as a cordoned one

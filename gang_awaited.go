@@ -1,5 +1,10 @@
 package preemption
 
+import (
+	"maps"
+	"slices"
+)
+
 // waitForMoves returns the result of a gang that waits for marked pods, and nil for any other. A gang waits
 // if one of its members does, beside the earlier members on their nominated nodes.
 func (q *gangQuery) waitForMoves() (*GangResult, error) {
@@ -12,11 +17,10 @@ func (q *gangQuery) waitForMoves() (*GangResult, error) {
 			names[n.Name] = true
 		}
 	}
-	marked := q.markedFor(q.ctx, q.cluster, q.preemptor, names)
-	nominated := q.nominations()
-	var awaited []*Victim
+	awaited := q.awaitedOn(q.ctx, q.cluster, q.preemptor, names)
+	unmarked, nominated, blocked := withoutMarks(names, awaited), q.nominations(), make(map[string]bool)
 	for i, n := range planned {
-		if n == nil || marked[n.Name] == nil {
+		if n == nil || unmarked[n.Name] {
 			continue
 		}
 		status, err := q.statusOn(i, nominated)
@@ -24,11 +28,10 @@ func (q *gangQuery) waitForMoves() (*GangResult, error) {
 			return nil, err
 		}
 		if !status.Fits() {
-			awaited = append(awaited, marked[n.Name]...)
-			marked[n.Name] = marked[n.Name][:0] // another member on the node adds none
+			blocked[n.Name] = true
 		}
 	}
-	if len(awaited) == 0 {
+	if len(blocked) == 0 {
 		return nil, nil
 	}
 	ready, err := q.ready(planned)
@@ -36,6 +39,19 @@ func (q *gangQuery) waitForMoves() (*GangResult, error) {
 		return nil, err
 	}
 	r := q.newResult(OutcomeWaiting, ReasonOngoing)
-	r.Waiting, r.Ready = waitingFor(awaited), ready
+	r.Waiting = slices.DeleteFunc(awaited, func(p *Pod) bool { return !marksAny(p, blocked) })
+	r.Ready = ready
 	return r, nil
+}
+
+// withoutMarks returns those of the nodes for which none of the pods is marked. A moved pod is usually marked for
+// all nodes of its plan, so the first few pods settle that.
+func withoutMarks(nodes map[string]bool, pods []*Pod) map[string]bool {
+	left := maps.Clone(nodes)
+	for i := 0; i < len(pods) && len(left) > 0; i++ {
+		for _, node := range pods[i].AwaitedOn {
+			delete(left, node)
+		}
+	}
+	return left
 }
