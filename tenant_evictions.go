@@ -34,6 +34,7 @@ type tenancy struct {
 	pools   map[int][]*eviction // by queue, for the members placed so far
 	pdbs    map[*budgetEntry]int32
 	reasons map[reclaim.Breach]string
+	slab    victimSlab
 }
 
 type eviction = reclaim.Eviction
@@ -224,16 +225,21 @@ func (t *tenancy) Sort(list []*eviction) {
 		if d := cmp.Or(compareBools(t.plan.Exhausts(a), t.plan.Exhausts(b)), t.plan.Rank(a)-t.plan.Rank(b)); d != 0 {
 			return d
 		}
+		if d := a.Cost.CompareLeadingCost(b.Cost); d != 0 {
+			return d
+		}
+		// Between equal priorities, a group shrinks before it ends. And where a group raises a launcher and its workers
+		// to one priority, the workers still go first.
 		x, y := t.victim(a), t.victim(b)
+		if x.Priority == y.Priority {
+			if d := cmp.Or(compareBools(a.Ends(), b.Ends()), cmp.Compare(ownPriority(x), ownPriority(y))); d != 0 {
+				return d
+			}
+		}
 		if t.evaluator.Compare != nil && t.ctx.Err() == nil {
 			return t.evaluator.Compare(x, y)
 		}
-		byCost := a.Cost.CompareLeadingCost(b.Cost)
-		if d := cmp.Or(byCost, cmp.Compare(x.Priority, y.Priority), compareBools(a.Ends(), b.Ends())); d != 0 {
-			return d
-		}
-		// A group may raise a launcher and its workers to one priority. The workers still go first.
-		return cmp.Or(cmp.Compare(ownPriority(x), ownPriority(y)), CompareImportance(x, y))
+		return CompareImportance(x, y)
 	})
 }
 
@@ -260,10 +266,16 @@ func (t *tenancy) appendPod(list []*eviction, id int32) []*eviction {
 
 // evictionOf returns the eviction of a plain pod, nil if the priority rule protects it.
 func (t *tenancy) evictionOf(id int32) *eviction {
+	c := t.cluster
+	p := c.pods.at(id).pod
+	// A refused borrower asks about every pod of its team, so those that priority protects take no memory.
+	pods := [...]*Pod{p}
+	if !c.outranks(t.preemptor, t.evaluator.AnyPriority, &Victim{Priority: p.Priority, Pods: pods[:]}) {
+		return nil
+	}
 	e, known := t.ofPod[id]
 	if !known {
-		c := t.cluster
-		if v := NewPodVictim(c.pods.at(id).pod, c.slotOf(id).node); t.permits(v) {
+		if v := t.slab.podVictim(p, c.slotOf(id).node); t.permits(v) {
 			e = t.newEviction(v, []int32{id})
 		}
 		t.ofPod[id] = e
