@@ -274,6 +274,11 @@ func (c *Cluster) coverOf(p *Pod) int32 {
 	return noCover
 }
 
+// tightestOf returns the PDB of a set that allows the fewest evictions. The set is not empty.
+func (c *Cluster) tightestOf(set int32) *budgetEntry {
+	return slices.MinFunc(c.covers.budgets(set), func(a, b *budgetEntry) int { return cmp.Compare(a.budget.Allowed, b.budget.Allowed) })
+}
+
 func compareOrder(a, b *budgetEntry) int { return cmp.Compare(a.order, b.order) }
 
 func sameSelector(a, b *Selector) bool {

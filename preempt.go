@@ -47,17 +47,31 @@ func (e *Evaluator) Preempt(ctx context.Context, c *Cluster, preemptor *Pod) (*R
 			return nil, err
 		}
 	}
-	e.sign(c, r)
+	if err := e.sign(ctx, c, r); err != nil {
+		return nil, err
+	}
 	return r, e.contrast(ctx, c, preemptor, r)
 }
 
-// sign adds to a result what it was decided under. With tenants the arbiter knows of its searches.
-func (e *Evaluator) sign(c *Cluster, r *Result) {
+// sign adds to a result what it was decided under, and whether a refusal is proved. With tenants the arbiter
+// has said so already.
+func (e *Evaluator) sign(ctx context.Context, c *Cluster, r *Result) error {
 	r.Budgets = e.Budgets
-	if r.Outcome == OutcomeUnhelpful && r.Reason == "" && e.Victims == VictimsBest && !r.Exact && !c.hasTenants() {
+	switch {
+	case r.Outcome != OutcomeUnhelpful || r.Reason != "" || r.Exact || c.hasTenants():
+	case e.Victims == VictimsBest:
 		r.Reason = reasonCutShort
+	default:
+		doubt, err := e.reprieveMayHaveMissed(ctx, c, r.Preemptor)
+		if err != nil {
+			return err
+		}
+		if doubt {
+			r.Reason = reasonCutAtPDB
+		}
 	}
-	r.CutShort = r.Reason == reasonCutShort || r.Reason == reasonCutAtVeto
+	r.CutShort = r.Reason == reasonCutShort || r.Reason == reasonCutAtVeto || r.Reason == reasonCutAtPDB
+	return nil
 }
 
 // preemptFew decides without evaluating every node, and reports false where that cannot be done.
@@ -93,7 +107,9 @@ func (e *Evaluator) Examine(ctx context.Context, c *Cluster, preemptor *Pod) (*E
 		return nil, err
 	}
 	e.settleBest(ctx, c, x)
-	e.sign(c, &x.Result)
+	if err := e.sign(ctx, c, &x.Result); err != nil {
+		return nil, err
+	}
 	x.replay(e.Trace)
 	return x, e.contrast(ctx, c, preemptor, &x.Result)
 }

@@ -480,17 +480,23 @@ func (q *query) selectOn(s *nodeSlot, run DryRun, trace *Trace, runs *int) (Sele
 		}
 		return selection, err
 	}
-	// A group that its priority protects may span every node, so it is not even listed.
-	tooHigh := func(v *Victim) bool { return v.Priority >= ceiling(q.preemptor.Priority, q.AnyPriority) }
-	c := q.cluster.nodeCase(q.preemptor, s, q.prepared, run, slices.DeleteFunc(q.cluster.victimsOn(s), tooHigh))
-	c.BudgetPolicy, c.Eligible, c.AnyPriority, c.Compare, c.Trace = q.Budgets, q.Eligible, q.AnyPriority, q.Compare, trace
-
+	c := q.caseOn(s, run)
+	c.Trace = trace
 	before := fitTests(run)
 	defer func() { *runs += fitTests(run) - before }()
 	if q.Victims == VictimsBest {
 		return SelectBestVictimsOnNode(c, q.Orders...)
 	}
 	return SelectVictimsOnNode(c)
+}
+
+// caseOn is [Cluster.NodeCase] with the evaluator's settings.
+func (q *query) caseOn(s *nodeSlot, run DryRun) NodeCase {
+	// A group that its priority protects may span every node, so it is not even listed.
+	tooHigh := func(v *Victim) bool { return v.Priority >= ceiling(q.preemptor.Priority, q.AnyPriority) }
+	c := q.cluster.nodeCase(q.preemptor, s, q.prepared, run, slices.DeleteFunc(q.cluster.victimsOn(s), tooHigh))
+	c.BudgetPolicy, c.Eligible, c.AnyPriority, c.Compare = q.Budgets, q.Eligible, q.AnyPriority, q.Compare
+	return c
 }
 
 // exact reports whether the search for the best victims left no node without an

@@ -73,7 +73,8 @@ func noVictims() Status { return Status{Code: Unresolvable, Reasons: []string{Re
 //
 // With [BudgetsRespected], step 2 removes only the victims that their PDBs allow, and the least
 // important victims get the allowed evictions. If the preemptor would fit without the others too, the
-// status names their PDBs; see [ReasonProtectedBy].
+// status names their PDBs; see [ReasonProtectedBy]. Where pods of different sizes share a PDB, another
+// choice of them may make room, which only SelectBestVictimsOnNode finds.
 //
 // Call it only for a pod that fits on no node, may preempt, and is not waiting for earlier victims. The
 // example "Loop" makes these checks. It knows neither queues nor elastic groups: it would evict a pod

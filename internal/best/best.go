@@ -21,6 +21,7 @@ import (
 	"math"
 	"slices"
 
+	"example.com/preemption/internal/pdbbound"
 	"example.com/preemption/internal/score"
 )
 
@@ -46,6 +47,7 @@ type Solver struct {
 	steps   int
 	over    bool
 	err     error
+	offers  []pdbbound.Offer // memory of PDBsAllow
 }
 
 // Solve searches. An error is the oracle's.
@@ -58,7 +60,7 @@ func (s *Solver) Solve(p *Problem) (Solution, error) {
 	if p.Within != nil {
 		s.rival, s.beating, s.strict = *p.Within, true, !p.OrEqual
 	}
-	if s.prepare() {
+	if (!s.Respect || s.PDBsAllow(p)) && s.prepare() {
 		s.branch(0)
 	}
 	if s.err != nil {

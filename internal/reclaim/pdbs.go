@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"slices"
 
+	"example.com/preemption/internal/pdbbound"
 	"example.com/preemption/internal/score"
 )
 
-// pdbsAllow reports whether evictions may free what is missing without violating a respected PDB. Of those
-// under one PDB only the largest count, as many as it still allows. Without this bound the search would go
-// through all their subsets before it refused.
+// pdbsAllow reports whether evictions may free what is missing without violating a respected PDB.
 func (s *Search) pdbsAllow(list []*Eviction, frees func(*Eviction) int64, missing int64) bool {
 	if !s.Plan.Respect || len(s.Plan.allowed) == 0 {
 		return true
@@ -27,18 +26,15 @@ func (s *Search) pdbsAllow(list []*Eviction, frees func(*Eviction) int64, missin
 		}
 	}
 	s.spend(len(list))
-	slices.SortStableFunc(guarded, func(a, b *Eviction) int { return cmp.Compare(frees(b), frees(a)) })
 	byAllowed := func(a, b int32) int { return cmp.Compare(s.Plan.allowed[a], s.Plan.allowed[b]) }
-	charged := make(map[int32]int64)
-	for _, e := range guarded {
+	offers := make([]pdbbound.Offer, len(guarded))
+	for i, e := range guarded {
 		tightest := slices.MinFunc(e.PDBs, byAllowed)
-		charged[tightest]++
-		if charged[tightest] <= s.Plan.allowed[tightest] {
-			missing = score.Saturated(missing, -frees(e))
-		}
+		offers[i] = pdbbound.Offer{PDB: tightest, Allowed: s.Plan.allowed[tightest], Charges: 1, Amount: frees(e)}
 	}
-	if missing > 0 && s.Guarded == nil {
+	enough := pdbbound.Most(offers) >= missing
+	if !enough && s.Guarded == nil {
 		s.Guarded = slices.Concat(s.Plan.Evictions, guarded)
 	}
-	return missing <= 0
+	return enough
 }

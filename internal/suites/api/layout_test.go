@@ -45,7 +45,7 @@ var layers = []struct{ name, patterns string }{
 		"fit.go reprieve*.go trace.go best.go policy.go candidate.go sampling.go queue.go pinned.go stuck.go"},
 	{"state", "cluster*.go precedence.go nominees.go"},
 	{"decision", "evaluator.go query.go awaited.go pack.go result.go examination.go"},
-	{"engine", "engine*.go"},
+	{"engine", "engine*.go doubt.go"},
 	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
 	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go inturn.go"},
 }

@@ -102,3 +102,23 @@ func BenchmarkBestVictimsByCost(b *testing.B) {
 		})
 	}
 }
+
+// Waiting for moves is held against a gang of a quarter of the size. Each member waits for three moves, which are
+// marked for all its gang's nodes. A ratio near 4 is linear.
+func BenchmarkWaitingForMoves(b *testing.B) {
+	waiting := func(members int) func() error {
+		s := state{Nodes: manyMachines(members, members), CustomGroups: true}
+		var all []string
+		var job []*preemption.Pod
+		for _, n := range s.Nodes {
+			all, job = append(all, n.Name), append(job, nominee("job-"+n.Name, "", n.Name, 0, gpus(8)))
+		}
+		for _, p := range onEach(s.Nodes, 3, "", 0, gpus(1)) {
+			p.AwaitedOn = all
+			s.Pods = append(s.Pods, evicted(p))
+		}
+		s.Pods = append(s.Pods, job...)
+		return planning(b, byDefault, fixture.NewCluster(b, s), gang("job", 0, job...), nil)
+	}
+	compare(b, "x-quarter", waiting(1000), waiting(250))
+}

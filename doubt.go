@@ -1,0 +1,126 @@
+package preemption
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/pdbbound"
+)
+
+// With [BudgetsRespected], the reprieve gives the evictions that a PDB allows to the least important pods, before it
+// knows which pods would help. Suppose that a PDB allows one eviction, and that only the larger and more important
+// of its two pods would make room. The reprieve then refuses, although a plan exists. This file tells such a refusal
+// from one that is proved, without searching for the plan.
+
+const reasonCutAtPDB = "the search for victims was cut short: a PDB allows some evictions, " +
+	"and other pods than its least important ones might make room; VictimsBest would try them"
+
+// reprieveMayHaveMissed reports whether a refusal by the reprieve is open to that doubt on some node.
+func (e *Evaluator) reprieveMayHaveMissed(ctx context.Context, c *Cluster, preemptor *Pod) (bool, error) {
+	if e.Budgets != BudgetsRespected || c.budgets.count() == 0 {
+		return false, nil
+	}
+	rows := rowBound{cluster: c, ceiling: ceiling(preemptor.Priority, e.AnyPriority)}
+	if sortFilters(e.filters()).resources {
+		rows.demands, _, _ = c.engine.demandsOf(preemptor, nil, nil)
+	}
+	var q *query
+	for node := range c.slots {
+		if !rows.leavesChoice(node) {
+			continue
+		}
+		if ctx.Err() != nil {
+			return false, context.Cause(ctx)
+		}
+		if q == nil {
+			var err error
+			if q, err = e.newQuery(c, preemptor, false); err != nil {
+				return false, err
+			}
+		}
+		// A node on which a filter fails is ruled out, as it is for the decision.
+		if doubt, err := q.mayHaveMissedOn(node); doubt && err == nil {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// mayHaveMissedOn is the test for one node, with all filters and with Eligible.
+func (q *query) mayHaveMissedOn(node int) (bool, error) {
+	if status, err := q.judge(node); err != nil || status.Code != Unschedulable {
+		return false, err
+	}
+	run, err := q.begin(node)
+	if err != nil {
+		return false, err
+	}
+	defer finish(run)
+	c := q.caseOn(q.cluster.slots[node], run)
+	test, err := c.fitTest()
+	if err != nil {
+		return false, err
+	}
+	victims := c.potentialVictims()
+	var numbers best.Problem
+	c.pose(&numbers, test, victims)
+	if !new(best.Solver).PDBsAllow(&numbers) {
+		return false, nil
+	}
+
+	sortByImportance(victims, c.Compare)
+	cover := c.Release.coverage(victims, c.Budgets)
+	allowed, protected := protect(victims, cover)
+	var passedOver []*Victim // these could have been evicted in the place of others
+	for _, v := range protected {
+		if countViolations([]*Victim{v.Victim}, cover) == 0 {
+			passedOver = append(passedOver, v.Victim)
+		}
+	}
+	if len(passedOver) == 0 {
+		return false, nil
+	}
+	if status, err := fitsWithout(test, allowed); err != nil || status.Fits() {
+		return false, err // the reprieve has found victims, and Accept has refused them
+	}
+	status, err := fitsWithout(test, passedOver)
+	return status.Fits(), err
+}
+
+// A rowBound rules most nodes out from the engine's table alone, which is over ten times faster than a dry run. It
+// leaves out Eligible, nominees and the PDBs of groups, so it only counts more room than there is.
+type rowBound struct {
+	cluster *Cluster
+	ceiling int32
+	demands []columnar.Demand
+	offers  []pdbbound.Offer
+}
+
+// leavesChoice reports whether PDBs cover pods on a node, and evictions within them may free enough.
+func (b *rowBound) leavesChoice(node int) bool {
+	table := b.cluster.engine.table
+	lacks := func(d columnar.Demand) bool { return !b.mayFree(node, d) }
+	return table.Covered(node) && !slices.ContainsFunc(b.demands, lacks)
+}
+
+func (b *rowBound) mayFree(node int, d columnar.Demand) bool {
+	table := b.cluster.engine.table
+	missing := saturated(d.Amount, -max(table.Free(node, d.Dim), -math.MaxInt64))
+	if missing <= 0 {
+		return true
+	}
+	b.offers = b.offers[:0]
+	for i, x := range table.Residents(node, table.FirstBelow(node, b.ceiling)) {
+		amount := table.Request(node, i, d.Dim)
+		if x.Ref < 0 || x.Cover == noCover {
+			missing = saturated(missing, -amount)
+			continue
+		}
+		pdb := b.cluster.tightestOf(x.Cover)
+		b.offers = append(b.offers, pdbbound.Offer{PDB: pdb.order, Allowed: int64(pdb.budget.Allowed), Charges: 1, Amount: amount})
+	}
+	return pdbbound.Most(b.offers) >= missing
+}
