@@ -73,7 +73,32 @@ func (c *gangChain) inFirstDomainThatFits() (*gangPlan, error) {
 	})
 }
 
-// fullestFirst sorts domains by what they have left of the resource to pack. The gang's own stay in front.
+// mayUse reports whether some member would be feasible on a node if the node were empty. A filter that fails counts
+// as feasible here, so that placing reports the error.
+func (q *gangQuery) mayUse(node int) bool {
+	n := q.cluster.nodes[node]
+	for i, m := range q.gang.Members {
+		if q.sorted.alike[i] != i || q.sorted.resources && !largeEnough(n, m) {
+			continue
+		}
+		if rejected, err := q.sorted.rejects(i, n); !rejected || err != nil {
+			return true
+		}
+	}
+	return false
+}
+
+func largeEnough(n *Node, p *Pod) bool {
+	for name, amount := range p.Requests {
+		if amount > n.Allocatable[name] {
+			return false
+		}
+	}
+	return n.Allocatable[PodCount] > 0
+}
+
+// fullestFirst sorts domains by what is left of the resource to pack on their nodes that the gang can use. The gang's
+// own domains stay in front.
 func (q *gangQuery) fullestFirst(domains []domain) []domain {
 	if q.Pack == "" {
 		return domains
@@ -81,7 +106,9 @@ func (q *gangQuery) fullestFirst(domains []domain) []domain {
 	left := make(map[int]int64, len(domains)) // by the first node
 	for _, d := range domains {
 		for _, node := range d.indices {
-			left[d.indices[0]] = saturated(left[d.indices[0]], q.leftOn(node))
+			if q.mayUse(node) {
+				left[d.indices[0]] = saturated(left[d.indices[0]], q.leftOn(node))
+			}
 		}
 		if slices.ContainsFunc(d.nodes, q.nominatedTo) {
 			left[d.indices[0]] = -1
@@ -196,6 +223,11 @@ func (s *gangSearch) nodeNamed(name string) *gangNode {
 // firstFit puts the members that have no node yet, the largest first, each on the first feasible
 // node of the current domain.
 func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
+	return q.firstFitOf(q.largestFirst(q.gang.Required), view, placed)
+}
+
+// firstFitOf is firstFit for some members, in the order given.
+func (q *gangQuery) firstFitOf(members []int, view View, placed []*Node) ([]*Node, error) {
 	p := newPlacing(q.sorted, view, nil)
 	p.nodes, p.holding = q.domain.nodes, q.holding
 	for i, n := range placed {
@@ -203,7 +235,7 @@ func (q *gangQuery) firstFit(view View, placed []*Node) ([]*Node, error) {
 			p.settle(i, n)
 		}
 	}
-	rest := slices.DeleteFunc(q.largestFirst(q.gang.Required), func(i int) bool { return placed[i] != nil })
+	rest := slices.DeleteFunc(slices.Clone(members), func(i int) bool { return placed[i] != nil })
 	return p.placeAll(q.ctx, rest)
 }
 

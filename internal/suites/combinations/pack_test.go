@@ -152,3 +152,27 @@ func TestPackChangesNoOutcome(t *testing.T) {
 		t.Errorf("Pack chose another node in only %d clusters", moved)
 	}
 }
+
+// Half of rack b is of no use to the gang, so the gang fills the rest of it. That keeps rack a whole.
+func TestPackCountsOnlyTheNodesThatTheGangCanUse(t *testing.T) {
+	for _, spoil := range []func(*preemption.Node){
+		func(n *preemption.Node) { n.Unschedulable = true },
+		func(n *preemption.Node) {
+			n.Taints = list(preemption.Taint{Key: "repair", Effect: preemption.NoSchedule})
+		},
+		func(n *preemption.Node) { n.Allocatable[preemption.CPU] = 0 },
+	} {
+		s := state{CustomGroups: true, Nodes: machines("a1", "a2", "a3", "b1", "b2", "b3", "b4")}
+		spoil(s.Nodes[5])
+		spoil(s.Nodes[6])
+		wantNodes(t, packing, cluster(t, s), inOneRack(gang("job", 0, pods(2, "job", "", "", 0, size(8, 1))...)), "b1 b2")
+	}
+}
+
+// A nominee that fits beside the pod has still been promised its GPUs, so its node is the fuller one.
+func TestPackCountsNominees(t *testing.T) {
+	c := cluster(t, state{
+		Nodes: machines("a1", "a2"), Pods: list(pod("runs", "", "a1", 0, gpus(2)), nominee("comes", "", "a2", 5, gpus(6))),
+	})
+	want(t, "node", placeEveryWay(t, packing, c, pod("small", "", "", 0, gpus(2))), "a2")
+}
