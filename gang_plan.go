@@ -1,6 +1,8 @@
 package preemption
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -69,6 +71,12 @@ func (q *gangQuery) refuse(r *GangResult, p *gangPlan) {
 		} else {
 			r.Assignments[i].Reason = reasonTooFewOthers
 		}
+	}
+
+	if running := q.cluster.runningDomains(q.gang); q.gang.Within != "" && len(running) > 0 {
+		confined := fmt.Sprintf("its group's running pods confine it to the nodes where the label %s is %s",
+			q.gang.Within, strings.Join(slices.Sorted(maps.Keys(running)), " or "))
+		r.Reason = strings.TrimPrefix(r.Reason+"; "+confined, "; ")
 	}
 
 	// A placer's refusal is not cut short: nothing was searched, and the caller has chosen that method.
