@@ -83,3 +83,14 @@ func (v *laterView) PodsOn(n *Node) []*Pod {
 	}
 	return v.Cluster.PodsOn(n)
 }
+
+// withoutVictims returns a view of the cluster once these victims are gone.
+func (c *Cluster) withoutVictims(victims []*Victim) View {
+	view := &laterView{c, make(map[*Node][]*Pod)}
+	for _, v := range victims {
+		for i, n := range v.Nodes {
+			view.left[n] = slices.DeleteFunc(slices.Clone(view.PodsOn(n)), func(p *Pod) bool { return p == v.Pods[i] })
+		}
+	}
+	return view
+}

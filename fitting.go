@@ -142,7 +142,7 @@ func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *P
 	local := nodeLocal(q.prepared)
 
 	// A dry run's Remove would not do: it makes a spread subtract pods that it never counted.
-	if q.prepared, err = prepare(e.filters(), pod, c.without(leaving)); err != nil {
+	if q.prepared, err = prepare(e.filters(), pod, c.withoutVictims(all)); err != nil {
 		return nil, err
 	}
 	for _, s := range q.nominatedFirst() {
@@ -183,14 +183,6 @@ func (c *Cluster) terminating() (on map[*Node][]*Victim, all []*Victim) {
 		}
 	}
 	return on, all
-}
-
-func (c *Cluster) without(leaving map[*Node][]*Victim) View {
-	v := &laterView{c, make(map[*Node][]*Pod, len(leaving))}
-	for n := range leaving {
-		v.left[n] = slices.DeleteFunc(slices.Clone(c.PodsOn(n)), func(p *Pod) bool { return p.Termination != NotTerminating })
-	}
-	return v
 }
 
 // fitsLater is the fit test on a node of a laterView. What the caller knows to be hopeless

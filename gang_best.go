@@ -79,17 +79,8 @@ func (s *gangSearch) beforeOthers() (*gangPlan, error) {
 	if p.placed() < len(s.members) {
 		return refusal, nil
 	}
-	gone := make(map[*Pod]bool)
-	for _, pod := range (&Candidate{Victims: p.victims}).Pods() {
-		gone[pod] = true
-	}
-	view := &laterView{s.cluster, make(map[*Node][]*Pod)}
-	for _, v := range p.victims {
-		n := v.Nodes[0]
-		view.left[n] = slices.DeleteFunc(slices.Clone(s.cluster.PodsOn(n)), func(pod *Pod) bool { return gone[pod] })
-	}
 	var err error
-	if p.nodes, err = s.firstFit(view, p.nodes); err != nil || slices.Contains(p.nodes, nil) {
+	if p.nodes, err = s.firstFit(s.cluster.withoutVictims(p.victims), p.nodes); err != nil || slices.Contains(p.nodes, nil) {
 		return refusal, err
 	}
 

@@ -28,13 +28,30 @@ func (q *gangQuery) decide(planner Planner) (*GangResult, error) {
 	case err != nil:
 		return nil, err
 	case !p.starts():
-		return q.unhelpful(p)
+		return q.askForMinimum(p, planner)
 	case len(p.victims) == 0: // some members fit, and evictions would place no more
-		if p, err = q.preferredAsIs(p); err != nil {
-			return nil, err
-		}
+		p, err = q.preferredAsIs(p)
+	default:
+		p, err = q.refined(p, planner)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return q.resultOf(p)
+}
+
+// refined improves a plan in what its cost does not measure. kube-scheduler's own answer stays, and so do the nodes
+// that a custom placer has chosen.
+func (q *gangQuery) refined(p *gangPlan, planner Planner) (*gangPlan, error) {
+	if q.ctx.Err() != nil || q.upstream && !q.cluster.beyondUpstream() {
+		return p, nil
+	}
+	defer q.outlastContext()()
+	p, err := q.sparingPinned(p)
+	if err != nil || planner.placer() != nil {
+		return p, err
+	}
+	return q.startingEarly(p)
 }
 
 // withoutEvicting returns the result of a gang that has to wait or can evict nobody, and nil for any other.

@@ -93,6 +93,19 @@ func (q *gangQuery) largestFirst(required int) []int {
 	return order
 }
 
+// smallestOptionalFirst returns the required members, the largest first, and then the others, the smallest first.
+func (q *gangQuery) smallestOptionalFirst() []int {
+	order := q.largestFirst(q.gang.Required)
+	slices.SortStableFunc(order[q.gang.Required:], q.compareSizes)
+	return order
+}
+
+// optionalAlike reports whether the filters cannot tell the optional members apart.
+func (q *gangQuery) optionalAlike() bool {
+	kinds := q.sorted.alike[q.gang.Required:]
+	return len(kinds) == 0 || slices.Min(kinds) == slices.Max(kinds)
+}
+
 // compareSizes compares members by their greatest share of what the largest node has of a resource.
 // Equals go by their requests, so that the order of the members does not decide.
 func (q *gangQuery) compareSizes(i, j int) int {

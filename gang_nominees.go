@@ -6,8 +6,7 @@ import (
 	"example.com/preemption/internal/reclaim"
 )
 
-// What nominations mean to a gang: whom it waits for, which members can start meanwhile, and which other
-// nominees hold their place against it.
+// What nominations mean to a gang: whom it waits for, and which other nominees hold their place against it.
 
 // leaving returns the victims of an earlier round that are still on their way out, on
 // the nodes that members are nominated to: each pod once, as a unit of its own.
@@ -77,43 +76,6 @@ func (q *gangQuery) nominatedNodes() []*Node {
 		}
 	}
 	return nodes
-}
-
-// ready returns the members that fit on their planned nodes before any victim is gone, if they are enough
-// for the gang to start. A gang that needs all its members has none, or it would fit.
-func (q *gangQuery) ready(planned []*Node) ([]Assignment, error) {
-	if q.gang.minCount() == len(q.gang.Members) {
-		return nil, nil
-	}
-	defer q.outlastContext()()
-	t, now := q.tenancy(), q.newPlan()
-	defer t.plan.Clear()
-	var ready []Assignment
-	for i, m := range q.gang.Members {
-		if planned[i] == nil {
-			continue
-		}
-		now.nodes[i] = planned[i]
-		test, err := q.startRun(i, now.nodes, nil)
-		if err != nil {
-			return nil, err
-		}
-		fits, err := test.passes()
-		if err != nil {
-			return nil, err
-		}
-		t.request(+1, m)
-		if fits && !t.plan.OverLimit().Found() {
-			ready = append(ready, Assignment{Pod: m, Node: planned[i]})
-			continue
-		}
-		t.request(-1, m)
-		now.nodes[i] = nil
-	}
-	if !now.starts() {
-		return nil, nil
-	}
-	return ready, nil
 }
 
 // leftOut returns the members that are nominated and have no place in a plan. The plan has counted their

@@ -48,17 +48,14 @@ func (c *gangChain) searchSets(problem *gangProblem, steps int) (finding, error)
 	q := c.gangQuery
 
 	// If not all members can be placed, those are left out that are optional and largest.
-	order := q.largestFirst(q.gang.Required)
-	optional := order[q.gang.Required:]
-	slices.SortStableFunc(optional, q.compareSizes)
+	order := q.smallestOptionalFirst()
 	proposed, count := problem.solveForMost(order, steps)
 	counted := problem.complete && problem.others <= 1 && !problem.steered
-	optionalAlike := !slices.ContainsFunc(optional, func(i int) bool {
-		return q.sorted.alike[i] != q.sorted.alike[optional[0]]
-	})
+	optionalAlike := q.optionalAlike()
 	if count == 0 {
-		// Of optional members that differ, others than the smallest might fit.
-		triedEveryChoice := optionalAlike || q.gang.minCount() == len(order)
+		// Of optional members that differ, others than the smallest might fit. And one that asks for a further
+		// resource changes whose pods may be evicted, so more members might fit where fewer do not.
+		triedEveryChoice := optionalAlike && q.minimumAsksForAll() || q.gang.minCount() == len(order)
 		if triedEveryChoice && problem.rulesOut() && !c.starts() && q.ctx.Err() == nil {
 			return c.provedRefusal(problem.worker, "")
 		}
@@ -158,6 +155,18 @@ func (q *gangQuery) confirm(p *gangPlan, evictions []*eviction) (*gangPlan, erro
 		return nil, s.Err
 	}
 	return q.finish(p)
+}
+
+// confirmed completes a changed plan by its evictions. It returns nil unless the plan is legal and wanted.
+func (q *gangQuery) confirmed(change string, p *gangPlan, evictions []*eviction, wanted func(*gangPlan) bool) (*gangPlan, error) {
+	p, err := q.confirm(p, evictions)
+	if err != nil || !p.starts() || !wanted(p) {
+		return nil, err
+	}
+	if passes, err := q.passes(change, p); !passes {
+		return nil, err
+	}
+	return p, nil
 }
 
 // finish gives a placement the evictions of the tenancy, and asks Accept.

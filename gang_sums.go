@@ -57,12 +57,10 @@ func (c *gangChain) freezeUnlessEvicting() (undo func()) {
 // plan could evict. More members only make a claim harder, so that holds for them too. It reports false if
 // optional members differ in the resources that they ask for: the rules then depend on which are chosen.
 func (q *gangQuery) surveyForProof() bool {
-	t, least := q.tenancy(), q.leastQuota()
-	for r, wanted := range t.plan.Wanted {
-		if wanted > 0 && least[r] == 0 && t.plan.Tree().Governed(r) {
-			return false
-		}
+	if !q.minimumAsksForAll() {
+		return false
 	}
+	t, least := q.tenancy(), q.leastQuota()
 	t.plan.Request(least, +1)
 	pods := q.cluster.queues.members
 	t.plan.SurveyIf(pods, func(reclaim.Breach) bool { return true })
@@ -280,16 +278,11 @@ func (s *gangSums) addSupply(supplies []supply, node int) {
 }
 
 // tightestPDB returns the respected PDB over an item that allows the fewest evictions, nil if there is none.
-func (s *gangSums) tightestPDB(item boundItem) (tightest *PodDisruptionBudget) {
-	if s.Budgets != BudgetsRespected || item.pod == none {
+func (s *gangSums) tightestPDB(item boundItem) *PodDisruptionBudget {
+	if s.Budgets != BudgetsRespected || item.pod == none || s.cluster.pods.at(item.pod).cover == noCover {
 		return nil
 	}
-	for _, e := range s.cluster.covers.budgets(s.cluster.pods.at(item.pod).cover) {
-		if tightest == nil || e.budget.Allowed < tightest.Allowed {
-			tightest = e.budget
-		}
-	}
-	return tightest
+	return s.cluster.tightestOf(s.cluster.pods.at(item.pod).cover).budget
 }
 
 // most returns how much of a supply a plan can use. A borrower's victims, all but one, free less than it is

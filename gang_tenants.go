@@ -49,6 +49,17 @@ func (q *gangQuery) leastQuota() []int64 {
 	return least
 }
 
+// minimumAsksForAll reports whether every choice of enough members asks for the same governed resources.
+func (q *gangQuery) minimumAsksForAll() bool {
+	plan, least := q.tenancy().plan, q.leastQuota()
+	for r, wanted := range plan.Wanted {
+		if wanted > 0 && least[r] == 0 && plan.Tree().Governed(r) {
+			return false
+		}
+	}
+	return true
+}
+
 // surveyForAll finds whose pods are in question if all members are placed.
 func (q *gangQuery) surveyForAll() {
 	t := q.tenancy()
@@ -64,13 +75,17 @@ func (q *gangQuery) surveyForAnyNumber() {
 	if q.gang.minCount() == len(q.gang.Members) {
 		return
 	}
-	t, fewest := q.tenancy(), q.leastQuota()
+	// The fewest members may leave out a resource in which the gang has no claim. With one more of each kind,
+	// it may reclaim what any member asks for.
+	t, fewest, ofEachKind := q.tenancy(), q.leastQuota(), q.leastQuota()
 	for r, wanted := range t.plan.Wanted {
-		fewest[r] = max(fewest[r], min(wanted, 1)) // what any member asks for may be reclaimed
+		ofEachKind[r] = max(fewest[r], min(wanted, 1))
 	}
-	t.plan.Clear()
-	t.plan.Request(fewest, +1)
-	t.plan.Widen(q.cluster.queues.members)
+	for _, request := range slices.CompactFunc([][]int64{fewest, ofEachKind}, slices.Equal) {
+		t.plan.Clear()
+		t.plan.Request(request, +1)
+		t.plan.Widen(q.cluster.queues.members)
+	}
 	clear(t.pools)
 }
 

@@ -19,7 +19,8 @@ import (
 //   - In a cluster with queues or elastic groups no victim can be spared, and the violations are
 //     counted exactly. Where PDBs are respected there are none.
 //   - With queues, the nominations that it clears are those that yield, and free all the quota
-//     that it needs.
+//     that it needs. A plan for only the gang's minimum may also take the place of nominees
+//     that would yield to a gang of just those members.
 //   - If the result is Exact, the gang may preempt and at most s.Most pods may be evicted, no
 //     plan is better, and there is none if it is unhelpful. That tries every set of victims and
 //     every placement. Plans rank as between tenants, with exact violations and
@@ -30,6 +31,34 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 	if len(r.Gang.Members) == 0 || r.Outcome == preemption.OutcomeIneligible {
 		return nil
 	}
+	err := checkGang(c, r, s)
+	if minimum := asMinimum(r); err != nil && minimum != nil && checkGang(c, minimum, s) == nil {
+		return nil
+	}
+	return err
+}
+
+// asMinimum returns a plan that places only the gang's minimum as the plan of a gang without the other members. It
+// returns nil for any other result.
+func asMinimum(r *preemption.GangResult) *preemption.GangResult {
+	gang, result := *r.Gang, *r
+	gang.Members, gang.MinCount, result.Gang, result.Assignments = nil, 0, &gang, nil
+	for _, a := range r.Assignments {
+		if a.Node != nil {
+			gang.Members, result.Assignments = append(gang.Members, a.Pod), append(result.Assignments, a)
+		}
+	}
+	result.ClearNominations = slices.DeleteFunc(slices.Clone(r.ClearNominations), func(p *preemption.Pod) bool {
+		return slices.Contains(r.Gang.Members, p)
+	})
+	hasRequired := len(gang.Members) >= gang.Required && slices.Equal(gang.Members[:gang.Required], r.Gang.Members[:gang.Required])
+	if r.Exact || r.Gang.MinCount == 0 || len(gang.Members) != max(r.Gang.MinCount, gang.Required) || !hasRequired {
+		return nil
+	}
+	return &result
+}
+
+func checkGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) error {
 	k := &planCheck{tenants: newTenants(c, &s.Evaluator, r.Gang), nodes: make([]*preemption.Node, len(r.Assignments))}
 	for i, a := range r.Assignments {
 		k.nodes[i] = a.Node

@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -94,4 +95,25 @@ func TestNomineeThatYieldsAlsoYieldsItsPort(t *testing.T) {
 	train.HostPorts = list(preemption.HostPort{Port: 80})
 	s.Pods[1].HostPorts = slices.Clone(train.HostPorts)
 	want(t, "one port", placeEveryWay(t, byDefault, cluster(t, s), train), "a1 clears big")
+}
+
+// A borrower is nominated to the only node, where 7 GPUs are idle. One worker is within the guarantee and takes its
+// place. Optional members beyond the guarantee must not cost it that.
+func TestOptionalMemberDoesNotCostAGangItsGuarantee(t *testing.T) {
+	s := state{
+		Nodes: machines("a1"), Queues: list(queue("ads", gpus(4)), queue("lab", gpus(4))),
+		Pods: list(evicted(pod("leaving", "lab", "a1", 0, gpus(1))), nominee("borrower", "lab", "a1", 5, gpus(8))),
+	}
+	for _, s := range list(s, padded("lab", s)) {
+		for members, nodes := range map[int]string{1: "a1", 2: "a1 -", 3: "a1 - -"} {
+			for _, planner := range bothPlanners {
+				c, g := cluster(t, s), gang("job", 0, pods(members, "job", "ads", "", 0, gpus(4))...)
+				g.MinCount = 1
+				r := askGang(t, byDefault, c, g, planner)
+				want(t, "nodes", nodesOf(r.Assignments), nodes)
+				want(t, "cleared", fmt.Sprint(names(r.ClearNominations)), "[borrower]")
+				commitGang(t, c, r)
+			}
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -161,5 +162,46 @@ func TestClaimThatTakesTooManyVictimsIsCutShort(t *testing.T) {
 		if r := askGang(t, byDefault, c, gang("job", 0, train), planner); !r.CutShort || r.Exact {
 			t.Errorf("%T: %s", planner, r.Explain())
 		}
+	}
+}
+
+// The job is beyond its guarantee and all pods have one priority, so there is nobody to evict.
+func TestRefusingABorrowerDoesNotAllocateForEachPodOfItsTeam(t *testing.T) {
+	allocations := func(nodes int) float64 {
+		s := state{Nodes: manyMachines(nodes+1, nodes), Queues: list(queue("ads", gpus(8)), queue("lab", nil))}
+		s.Pods = append(onEach(s.Nodes[:1], 1, "lab", 0, gpus(8)), onEach(s.Nodes[1:], 8, "ads", 0, gpus(1))...)
+		c, job := cluster(t, s), pod("job", "ads", "", 0, gpus(1))
+		return testing.AllocsPerRun(5, func() {
+			if r, err := byCost.Preempt(t.Context(), c, job); err != nil || r.Outcome != preemption.OutcomeUnhelpful {
+				t.Fatal(r, err)
+			}
+		})
+	}
+	if few, many := allocations(10), allocations(1000); many > 2*few {
+		t.Errorf("%v allocations with 80 pods, and %v with 8,000", few, many)
+	}
+}
+
+// The sums count the places of only eight kinds of members. The ninth kind needs a node that no other can use.
+func TestSumsCountTheNodesOfEveryKind(t *testing.T) {
+	s := state{Nodes: machines("a1", "b1"), Queues: list(queue("ads", gpus(16)), queue("lab", nil))}
+	s.Pods = onEach(s.Nodes, 1, "lab", 0, gpus(8))
+	var members []*preemption.Pod
+	for i := range int64(9) {
+		m := pod(fmt.Sprint("role", i), "ads", "", 0, size(1, 1+i))
+		m.NodeSelector = map[string]string{"rack": []string{"a", "b"}[i/8]}
+		members = append(members, m)
+	}
+	wantDeleted(t, askPlanners(t, byDefault, cluster(t, s), gang("job", 0, members...)), "lab", "lab")
+}
+
+// The launcher asks for nothing guaranteed, so it has no claim by itself. With its optional worker it has.
+func TestOptionalMemberMayGiveAGangItsClaim(t *testing.T) {
+	s := state{Nodes: machines("a1"), Queues: list(queue("ads", gpus(8)), queue("lab", nil))}
+	s.Pods = list(pod("borrower", "lab", "a1", 0, size(8, 96)))
+	g := gang("job", 0, pod("launcher", "ads", "", 0, size(0, 1)), pod("worker", "ads", "", 0, gpus(8)))
+	g.MinCount, g.Required = 1, 1
+	for _, s := range list(s, padded("lab", s)) {
+		wantDeleted(t, askPlanners(t, byDefault, cluster(t, s), g), "borrower")
 	}
 }

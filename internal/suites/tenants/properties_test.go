@@ -1,6 +1,7 @@
 package tenants
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -341,4 +342,31 @@ func recount(c *preemption.Cluster) string {
 		}
 	}
 	return fmt.Sprint(all)
+}
+
+// A gang that has a plan is never told that it surely has none once it gets one more optional member.
+func TestOptionalMemberNeverTurnsAPlanIntoAProvedRefusal(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		w := newWorld(t, 3, 8)
+		if w.oneIn(2) {
+			w.pad()
+		}
+		c, e, g := w.cluster(), w.evaluator(), w.gang(3)
+		larger := *g
+		larger.MinCount = cmp.Or(g.MinCount, len(g.Members))
+		optional := w.pod(g.Members[0].Queue)
+		optional.Priority = g.Priority
+		larger.Members = slices.Insert(slices.Clone(g.Members), g.Required+w.choose(len(g.Members)-g.Required+1), optional)
+
+		known, err := e.PreemptGroup(fixture.Strict(t), c, g, preemption.BestPlacement{})
+		w.must(err)
+		for _, planner := range []preemption.Planner{preemption.BestPlacement{}, nil} {
+			r, err := e.PreemptGroup(fixture.Strict(t), c, &larger, planner)
+			w.must(err)
+			if known.Outcome != preemption.OutcomeUnhelpful && r.Outcome == preemption.OutcomeUnhelpful && r.Exact {
+				t.Fatalf("%T: %s\nbut without %s:\n%s\n%v%s", planner, r.Explain(), optional, known.Explain(), w, describe(larger.Members...))
+			}
+		}
+	})
 }
