@@ -20,6 +20,7 @@ type GangResult struct {
 	// Ready are the members that can be bound at once, although the outcome is to preempt or to wait: their
 	// nodes in the plan are free already. It is empty unless they make up the gang's minimum and include its
 	// required members. Bind them, and go on asking about the other members as a gang with a MinCount of one.
+	// With [Gang.Within] it is also empty if no pod of their groups would keep the other members in the domain.
 	Ready []Assignment
 	// Victims have to go, most important first; since 1.38 those before the others
 	// whose eviction violates a budget.

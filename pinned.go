@@ -47,8 +47,8 @@ func onlyValue(requirements []Requirement, key string) string {
 // that either would make room. Then the Deployment's pod is evicted, because it can run elsewhere.
 //
 // At equal priority, a victim with a [Pod.Pinned] pod is more important than one without. In all else
-// it is [CompareImportance]. It decides only which victims the reprieve puts back on a node. Add
-// [FewestPinned] to the orders too, for the choice between nodes and for [VictimsBest].
+// it is [CompareImportance]. It decides only between the victims of one node, in the reprieve and in a
+// gang's plan. Add [FewestPinned] to the orders too, for the choice between nodes and for [VictimsBest].
 //
 // It is a preference: a pinned pod is still evicted if nothing else helps. kube-scheduler has no
 // such rule.

@@ -33,8 +33,9 @@ type Result struct {
 	// the evaluator's orders, or that there are none, of the nodes that were looked
 	// at. It is false where a search had to end early, and for the reprieve.
 	Exact bool
-	// CutShort says that an unhelpful outcome rests on a search that stopped early. A plan may exist,
-	// and Reason says so too. It is false for a refusal that is proved.
+	// CutShort says that an unhelpful outcome rests on a search that stopped early, or on a reprieve under
+	// [BudgetsRespected] that did not try every pod of a PDB. A plan may exist, and Reason says so too. It
+	// is false for a refusal that is proved.
 	CutShort bool
 	// Contrast says what kube-scheduler would have decided, nil unless the evaluator
 	// was asked for that.
