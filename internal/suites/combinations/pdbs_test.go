@@ -95,8 +95,8 @@ func TestBestVictimsProveARefusalByPDBs(t *testing.T) {
 	}
 }
 
-// A refusal by PDBs is held against that of a pod which their bound cannot stop early: the reprieve alone, on a
-// cluster with one more node on which the pod gets a place.
+// A refusal by PDBs is compared with the time of the reprieve alone. To measure that, the cluster gets one more node,
+// on which the pod finds a victim. The reprieve then visits every node and has no refusal to prove.
 func BenchmarkRefusalByPDBs(b *testing.B) {
 	for _, x := range []struct {
 		services int

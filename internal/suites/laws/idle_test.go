@@ -16,7 +16,7 @@ import (
 type setting struct {
 	name string
 	set  func(e *preemption.Evaluator)
-	// idle takes away from a pod what the setting acts on.
+	// idle takes away from a pod what the setting acts on. It is nil for a setting that acts on PDBs.
 	idle func(p *preemption.Pod)
 	// searches says that the setting switches on a further search, which may improve an answer.
 	searches bool
@@ -47,8 +47,7 @@ func ordering(o, before preemption.Order) func(*preemption.Evaluator) {
 	}
 }
 
-func unpin(p *preemption.Pod)      { p.Owner.Kind = "Job" }
-func withoutPDB(p *preemption.Pod) { p.Namespace = "no-pdb-" + p.Namespace }
+func unpin(p *preemption.Pod) { p.Owner.Kind = "Job" }
 
 var settings = []setting{
 	{name: "SpareStuck", set: sparing(preemption.SpareStuck(later, time.Minute)), idle: func(p *preemption.Pod) { p.TerminatesAt = later }},
@@ -63,14 +62,13 @@ var settings = []setting{
 	{name: "CompareSparingPinned", set: func(e *preemption.Evaluator) { e.Compare = preemption.CompareSparingPinned }, idle: unpin},
 	{name: "FewestPinned", set: ordering(preemption.FewestPinned, preemption.LatestStart), idle: unpin},
 	{name: "LowestCost", set: ordering(preemption.LowestCost, preemption.LowestHighestPriority), idle: func(p *preemption.Pod) { p.Cost = 0 }},
-	{name: "FewestToDelete", set: func(e *preemption.Evaluator) {
-		ordering(preemption.FewestToDelete, preemption.LatestStart)(e)
-	}, idle: func(p *preemption.Pod) { p.Termination = preemption.NotTerminating }},
+	{name: "FewestToDelete", set: ordering(preemption.FewestToDelete, preemption.LatestStart),
+		idle: func(p *preemption.Pod) { p.Termination = preemption.NotTerminating }},
 	{name: "VictimsPerOwner", set: func(e *preemption.Evaluator) {
 		e.Accept = preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 1 })
 	}, idle: func(p *preemption.Pod) { p.Owner.Name = p.Name }, searches: true},
-	{name: "BudgetsExact", set: func(e *preemption.Evaluator) { e.Budgets = max(e.Budgets, preemption.BudgetsExact) }, idle: withoutPDB},
-	{name: "BudgetsRespected", set: func(e *preemption.Evaluator) { e.Budgets = preemption.BudgetsRespected }, idle: withoutPDB, searches: true},
+	{name: "BudgetsExact", set: func(e *preemption.Evaluator) { e.Budgets = max(e.Budgets, preemption.BudgetsExact) }},
+	{name: "BudgetsRespected", set: func(e *preemption.Evaluator) { e.Budgets = preemption.BudgetsRespected }, searches: true},
 	{name: "Pack", set: func(e *preemption.Evaluator) { e.Pack = "gpu" }, idle: func(*preemption.Pod) {}},
 }
 
@@ -98,13 +96,14 @@ func (x *trial) eventful() {
 // idleFor returns the cluster without anything that a setting acts on.
 func (x *trial) idleFor(a setting) *preemption.Cluster {
 	s := x.State
+	if a.idle == nil {
+		s.DisruptionBudgets = nil
+		return fixture.NewCluster(x.T, s)
+	}
 	s.Pods = nil
 	for _, p := range x.State.Pods {
 		changed := p.Clone()
 		a.idle(changed)
-		if changed.Namespace != p.Namespace {
-			changed.Namespace, s.DisruptionBudgets = p.Namespace, nil
-		}
 		s.Pods = append(s.Pods, changed)
 	}
 	return fixture.NewCluster(x.T, s)
