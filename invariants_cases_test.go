@@ -26,6 +26,14 @@ func TestMain(m *testing.M) {
 
 var everyPolicy = []preemption.BudgetPolicy{preemption.BudgetsAsUpstream, preemption.BudgetsExact, preemption.BudgetsRespected}
 
+// drawCase draws a cluster of every kind of object, or one that is crowded with groups and PDBs.
+func drawCase(t *rapid.T) naive.Case {
+	if draw.OneIn(t, 3, "crowded") {
+		return draw.Crowded(t)
+	}
+	return draw.Case(t)
+}
+
 // A selection is what SelectVictimsOnNode has selected on one node of a case.
 type selection struct {
 	naive.Case
@@ -48,7 +56,7 @@ func checkSelections(t *testing.T, check func(*rapid.T, selection), policies ...
 	cases, evictions := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		cases++
-		s, policy := selection{Case: draw.Case(t)}, draw.Pick(t, "policy", policies...)
+		s, policy := selection{Case: drawCase(t)}, draw.Pick(t, "policy", policies...)
 		if draw.OneIn(t, 4, "Eligible") {
 			s.eligible = func(_ *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
 				return v.Pods[0].Labels["tier"] != "y" && n.Name != "n1"
@@ -84,7 +92,7 @@ func checkSelections(t *testing.T, check func(*rapid.T, selection), policies ...
 // drawWithCustomGroups draws a case whose groups may be custom ones. Such a group raises the priority of its
 // pods and nominees, and a preemptor spares its own group.
 func drawWithCustomGroups(t *rapid.T) naive.Case {
-	c := draw.Case(t)
+	c := drawCase(t)
 	c.CustomGroups = draw.OneIn(t, 2, "custom groups")
 	c.Preemptor.Group = draw.Pick(t, "the preemptor's group", "", "g0")
 	if c.CustomGroups {

@@ -88,7 +88,7 @@ func TestInvariantRespectedPDBIsNeverOverdrawn(t *testing.T) {
 
 func TestInvariantPDBSplitKeepsEveryVictimInOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c := draw.Case(t)
+		c := drawCase(t)
 		victims := rapid.Permutation(allVictims(c)).Draw(t, "order")
 		violating, rest := c.Release.FilterVictimsWithPDBViolation(victims, c.DisruptionBudgets)
 
