@@ -184,23 +184,6 @@ func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {
 	return nil
 }
 
-// validatePending makes sure that a pod can be placed: that it is valid, and not
-// one that the cluster has on a node.
-func (c *Cluster) validatePending(p *Pod) error {
-	if err := validatePod(p); err != nil {
-		return err
-	}
-	if err := c.checkQueueName(p); err != nil {
-		return err
-	}
-	if id := c.pods.find(p.Namespace, p.Name); p.NodeName != "" && id >= 0 {
-		if e := c.pods.at(id); c.home(e) != nil && samePod(e.pod, p) {
-			return fmt.Errorf("preemption: pod %s: it is bound to node %s already: ask about a pending pod, or a copy without a node", p, c.home(e).node.Name)
-		}
-	}
-	return nil
-}
-
 // failures joins what failed on nodes, nil if nothing did.
 func (x *Examination) failures() error {
 	var errs []error

@@ -365,20 +365,6 @@ func (q *query) awaits(v *Victim, on *Node) bool {
 		(q.Eligible == nil || q.Eligible(q.preemptor, v, on))
 }
 
-// nominationOf returns the node that the preemptor is nominated to: what the
-// cluster knows of it, or else what the pod says.
-func (c *Cluster) nominationOf(preemptor *Pod) string {
-	if id := c.pods.find(preemptor.Namespace, preemptor.Name); id >= 0 && samePod(c.pods.at(id).pod, preemptor) {
-		return c.nominations[id]
-	}
-	return preemptor.NominatedNode
-}
-
-// mayBeNominee reports whether the preemptor may be one of the nominated pods.
-func (c *Cluster) mayBeNominee(preemptor *Pod) bool {
-	return preemptor.UID == "" && len(c.nominees) > 0 || c.nominees[preemptor.UID] > 0 || c.nominees[""] > 0
-}
-
 // dryRunAll dry-runs the potential nodes, those that failed for reasons that
 // evictions may resolve, and collects the candidates.
 func (q *query) dryRunAll(ctx context.Context) error {

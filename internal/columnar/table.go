@@ -49,7 +49,7 @@ type Table struct {
 	removed   []int64 // what Remove has returned
 }
 
-// lazyState is what queries write of a table, under the rule in the root package's engine.go.
+// lazyState is what queries write of a table, under the rule in the root package's cluster_lazy.go.
 //
 // The summaries of a stale row (its lanes in levels, spentTops and spentSum, its counts, and the
 // totals of these) belong to stale: settle writes them under its lock, and every query that reads

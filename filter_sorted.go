@@ -1,0 +1,116 @@
+package preemption
+
+import (
+	"errors"
+	"slices"
+)
+
+// A sortedFilters tells filters apart by what is known of them without asking:
+// what the engine computes, and what it has to ask the caller's for.
+type sortedFilters struct {
+	rules     []nodeFilter // look at the node alone
+	ownRules  bool         // some of them are a caller's
+	ports     bool         // NodePorts is among the filters
+	resources bool         // NodeResources is among the filters
+	own       []Filter     // all others, in order; what they are shows after Prepare
+}
+
+// sortFilters sorts the filters, members of All among them.
+func sortFilters(filters []Filter) sortedFilters {
+	var s sortedFilters
+	s.add(filters)
+	return s
+}
+
+// reset lets go of the filters and keeps the memory for others.
+func (s *sortedFilters) reset() {
+	*s = sortedFilters{rules: slices.Delete(s.rules, 0, len(s.rules)), own: slices.Delete(s.own, 0, len(s.own))}
+}
+
+func (s *sortedFilters) add(filters []Filter) {
+	for _, f := range filters {
+		switch f := f.(type) {
+		case all:
+			s.add(f)
+		case nodeFilter:
+			s.rules = append(s.rules, f)
+			s.ownRules = s.ownRules || !f.builtin
+		case nodePorts:
+			s.ports = true
+		case nodeResources:
+			s.resources = true
+		default:
+			s.own = append(s.own, f)
+		}
+	}
+}
+
+// sortedDefaults are sorted once, so that a decision by them need not be.
+var sortedDefaults = sortFilters(DefaultFilters())
+
+// activeFilters is what Prepare makes of the filters that the engine does not compute, for one
+// pod. A filter whose Prepare returns nil is absent.
+type activeFilters struct {
+	prepared []Prepared       // parallel to sortedFilters.own
+	onNode   []NodeOnlyFilter // those that look at the node alone
+	pruners  []pruner         // those that can rule a node out without a dry run
+	dryRun   bool             // another one needs dry runs
+}
+
+// prepare prepares the filters.
+func (a *activeFilters) prepare(filters []Filter, pod *Pod, view View) error {
+	a.reset()
+	for _, f := range filters {
+		if f == nil {
+			return errNilFilter
+		}
+		p, err := f.Prepare(pod, view)
+		if err != nil {
+			return &FilterError{f.Name(), err}
+		}
+		a.prepared = append(a.prepared, p)
+		if x, ok := p.(pruner); ok {
+			a.pruners = append(a.pruners, x)
+		}
+		if n, ok := p.(NodeOnlyFilter); ok {
+			a.onNode = append(a.onNode, n)
+		} else if p != nil {
+			a.dryRun = true
+		}
+	}
+	return nil
+}
+
+var errNilFilter = errors.New("a filter is nil")
+
+// reset drops the filters and keeps the memory.
+func (a *activeFilters) reset() {
+	clear(a.prepared)
+	clear(a.onNode)
+	clear(a.pruners)
+	*a = activeFilters{prepared: a.prepared[:0], onNode: a.onNode[:0], pruners: a.pruners[:0]}
+}
+
+// complete returns all filters, prepared and in order. It prepares only those that the engine
+// computes: a second Prepare of the others might read the whole cluster again.
+func (a *activeFilters) complete(filters []Filter, pod *Pod, view View) preparedAll {
+	var list preparedAll
+	own := a.prepared
+	var add func(filters []Filter)
+	add = func(filters []Filter) {
+		for _, f := range filters {
+			var p Prepared
+			switch f := f.(type) {
+			case all:
+				add(f)
+			case nodeFilter, nodePorts, nodeResources:
+				p, _ = f.Prepare(pod, view) // these never fail
+			default:
+				p, own = own[0], own[1:]
+			}
+			list = list.with(f, p, pod, view)
+		}
+	}
+	add(filters)
+	return list
+}
