@@ -2,8 +2,123 @@ package preemption
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"sync"
 )
+
+// A Planner finds room for a gang: [GivenPlacement] or [BestPlacement]. Nil is
+// GivenPlacement{}.
+type Planner interface {
+	// plan says where the members go, and which victims have to leave for it. Without
+	// evict no pod is evicted, and the plan places as many members as it can.
+	plan(q *gangQuery, evict bool) (*gangPlan, error)
+	// placer returns the custom placer, if any.
+	placer() Placer
+}
+
+// ErrGangRelease is returned for a gang in a cluster of a release before 1.37, unless it has
+// [ClusterState.CustomGroups]. Up to 1.35 kube-scheduler does not preempt for groups, and 1.36
+// schedules the whole gang again for every reprieve, which this package does not model.
+var ErrGangRelease = errors.New("preemption for groups is modelled from release 1.37 on; " +
+	"for gangs of a custom scheduler set ClusterState.CustomGroups")
+
+// PreemptGroup decides what to evict for a gang:
+//
+//   - It waits for pods that are being moved for it; see [Pod.AwaitedOn].
+//   - With nothing to place, or if the planner places all members with no pod
+//     evicted, the gang fits. If no pod may be evicted MinCount of them are enough.
+//   - If its policy forbids it to preempt it is ineligible; see [GangPolicyUnset].
+//   - It waits while, on a node that a member is nominated to, a pod that it may evict
+//     is terminating by preemption; since 1.38 also if its policy forbids it to
+//     preempt.
+//   - Otherwise the planner says where the members go, and which pods have to leave
+//     for it. If fewer than MinCount members can be placed preemption is unhelpful.
+//
+// Victims are units of strictly lower priority, or with AnyPriority of any, on whatever node, that
+// Eligible accepts; it is asked about the first member, or about a copy of it that has the gang's
+// priority. Accept is asked about a plan that evicts: for each node used, with the first member there
+// and all victims of the plan. After a veto the planners search for another plan, and also ask Accept
+// about parts of plans, in no order.
+//
+// With [ClusterState.CustomGroups] or tenants, a gang never evicts its own group, takes the place of
+// nominees at the gang's priority, and does not wait on a node that has become infeasible.
+//
+// In a cluster with a [Queue] or an elastic [PodGroup], plans follow the rules that [Queue]
+// describes instead, and Trace is not told. [LowestCost] in Orders then has a say in how plans rank.
+//
+// Trace is told about the reprieve at a given placement, of which BestPlacement may try several.
+// [BudgetsRespected] looks at the victims in question for the places used. It ignores Victims,
+// Orders (but for that), Contrast, Sampling, Extenders, Parallelism and Statuses.
+//
+// The cluster is left unchanged. An error means that there is no decision.
+//
+// It corresponds to PodGroupEvaluator.Preempt of kube-scheduler 1.37 and later. For
+// earlier releases see [ErrGangRelease].
+func (e *Evaluator) PreemptGroup(ctx context.Context, c *Cluster, g *Gang, planner Planner) (*GangResult, error) {
+	if !c.groupRelease().rules().gangs {
+		return nil, fmt.Errorf("preemption: gang %s: release %s: %w", g, c.Release(), ErrGangRelease)
+	}
+	if err := g.validate(c); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(e.Budgets.validate(), e.validateEligible()); err != nil {
+		return nil, fmt.Errorf("preemption: gang %s: %w", g, err)
+	}
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	if len(g.Members) == 0 {
+		r := &GangResult{Gang: g, Release: c.groupRelease(), Outcome: OutcomeFits, Budgets: e.Budgets, Exact: true}
+		return r, nil
+	}
+	if planner == nil {
+		planner = GivenPlacement{}
+	}
+	c = e.settingStuckPodsApart(ctx, c, g.preemptor())
+	q, err := e.sparingOwnGroups(c, g.Members...).newGangQuery(ctx, c, g)
+	if err != nil {
+		return nil, err
+	}
+	return q.decide(planner)
+}
+
+// validate refuses a gang that makes no sense, or that has nowhere to go.
+func (g *Gang) validate(c *Cluster) error {
+	if len(c.Nodes()) == 0 {
+		return fmt.Errorf("preemption: gang %s: %w", g, ErrNoNodes)
+	}
+	if g.MinCount < 0 || g.MinCount > len(g.Members) {
+		return fmt.Errorf("preemption: gang %s: minimum count %d of %d members", g, g.MinCount, len(g.Members))
+	}
+	if g.Required < 0 || g.Required > len(g.Members) {
+		return fmt.Errorf("preemption: gang %s: %d required of %d members: want a number from 0 to that of the members",
+			g, g.Required, len(g.Members))
+	}
+	sum := committed{}
+	seen := make(map[string]bool, len(g.Members))
+	for i, m := range g.Members {
+		if m == nil {
+			return fmt.Errorf("preemption: gang %s: member %d is nil", g, i)
+		}
+		if err := c.validatePending(m); err != nil {
+			return err
+		}
+		if first := g.Members[0]; m.Queue != first.Queue {
+			return fmt.Errorf("preemption: gang %s: member %s is in %s, but member %s is in %s: a gang has one queue",
+				g, m, queueName(m.Queue), first, queueName(first.Queue))
+		}
+		if seen[m.String()] {
+			return fmt.Errorf("preemption: gang %s: member %s is there twice", g, m)
+		}
+		seen[m.String()] = true
+		sum = sum.plus(m.Requests)
+	}
+	if !sum.small() {
+		return fmt.Errorf("preemption: gang %s: %w", g, errOverflow)
+	}
+	return nil
+}
 
 // decide is [Evaluator.PreemptGroup] for a valid gang: does it fit, may it evict, and whom?
 func (q *gangQuery) decide(planner Planner) (*GangResult, error) {

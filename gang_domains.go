@@ -70,15 +70,6 @@ func (c *Cluster) runningDomains(g *Gang) map[string]bool {
 	return values
 }
 
-// upTo returns 0 to n-1.
-func upTo(n int) []int {
-	list := make([]int, n)
-	for i := range list {
-		list[i] = i
-	}
-	return list
-}
-
 // has reports whether the node with that index is in the domain.
 func (d *domain) has(node int) bool {
 	_, found := slices.BinarySearch(d.indices, node)

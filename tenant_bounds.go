@@ -358,3 +358,12 @@ func (b *nodeBounds) costToClaim() score.Plan {
 	b.claimCost = &least
 	return least
 }
+
+// upTo returns 0 to n-1.
+func upTo(n int) []int {
+	list := make([]int, n)
+	for i := range list {
+		list[i] = i
+	}
+	return list
+}

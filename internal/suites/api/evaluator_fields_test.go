@@ -79,8 +79,8 @@ func entryPoints(t *testing.T) []entryPoint {
 		{"FitsAfterTermination", "fitting.go", func(e evaluator, c cluster, p pod, _ gang) string {
 			return written(e.FitsAfterTermination(t.Context(), c, p))
 		}},
-		{"PreemptGroup given", "gang.go", planned(preemption.GivenPlacement{})},
-		{"PreemptGroup best", "gang.go", planned(preemption.BestPlacement{})},
+		{"PreemptGroup given", "gang_decide.go", planned(preemption.GivenPlacement{})},
+		{"PreemptGroup best", "gang_decide.go", planned(preemption.BestPlacement{})},
 	}
 }
 
