@@ -42,11 +42,12 @@ func sources(t *testing.T) (files, tests []string) {
 var layers = []struct{ name, patterns string }{
 	{"model", "pod.go node.go selector.go constraints.go"},
 	{"rules", "release.go group.go victim.go importance.go pdb.go availability.go filter*.go " +
-		"fit.go reprieve*.go trace.go best.go policy.go candidate.go sampling.go queue.go pinned.go stuck.go"},
+		"fit.go reprieve*.go trace.go best.go policy.go candidate.go sampling.go queue.go pinned.go stuck.go gang.go"},
 	{"state", "cluster*.go precedence.go nominees.go"},
 	{"decision", "evaluator.go query.go awaited.go pack.go result.go examination.go"},
 	{"engine", "engine*.go doubt.go"},
-	{"gangs and tenants", "gang*.go placer.go tenant*.go"},
+	{"tenants", "tenant*.go"},
+	{"gangs", "gang_*.go placer.go"},
 	{"entry points", "doc.go preempt.go fitting.go explain.go cluster_commit.go inturn.go"},
 }
 
@@ -62,10 +63,8 @@ func layerOf(file string) int {
 	return -1
 }
 
-// A file uses declarations of its own layer and of those below. The one exception is
-// that the cluster builds the engine and reports every change to it.
+// A file uses declarations of its own layer and of those below.
 func TestLayers(t *testing.T) {
-	size.FullOnly(t)
 	t.Chdir(root)
 	files, _ := sources(t)
 	for _, name := range files {
@@ -75,7 +74,7 @@ func TestLayers(t *testing.T) {
 	}
 	for edge, name := range uses(t, files) {
 		from, to := edge[0], edge[1]
-		if layerOf(from) < layerOf(to) && !(strings.HasPrefix(from, "cluster") && strings.HasPrefix(to, "engine")) {
+		if layerOf(from) < layerOf(to) {
 			t.Errorf("%s (%s) uses %s of %s (%s), a layer above", from, layers[layerOf(from)].name, name, to, layers[layerOf(to)].name)
 		}
 	}
