@@ -217,3 +217,18 @@ func TestVictimsOfAViewThatEmbedsACluster(t *testing.T) {
 		t.Errorf("the group's pods differ (-want +got):\n%s", diff)
 	}
 }
+
+// The nominee's own priority is below the preemptor's, so only its group lets it keep its place.
+func TestNodeCaseGivesANomineeThePriorityOfItsCustomGroup(t *testing.T) {
+	for groupPriority, want := range map[int32]string{0: "[/web]", 10: "[PodGroup /pair /web]"} {
+		s, urgent := pairOnTwoNodes()
+		s.CustomGroups = true
+		s.PodGroups = append(s.PodGroups, &preemption.PodGroup{Name: "next", Priority: groupPriority})
+		s.Pods[0].Priority, s.Pods[1].Priority, s.PodGroups[0].Priority = 3, 3, 3
+		s.Pods[4].Priority, s.Pods[4].Group, urgent.Requests[preemption.CPU] = 0, "next", 2
+		selected, err := preemption.SelectVictimsOnNode(caseOfNodeA(t, fixture.NewCluster(t, s), urgent))
+		if got := fmt.Sprint(selected.Victims); got != want || err != nil {
+			t.Errorf("with a group priority of %d the victims are %s, and the error %v; want %s", groupPriority, got, err, want)
+		}
+	}
+}
