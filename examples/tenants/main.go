@@ -11,7 +11,9 @@
 //
 // With -batch, a batch scheduler plays the trace's GPU pods over days, on 20 nodes unless -nodes is
 // given. It prints the work lost and the time waited, with the defaults and with each choice of
-// docs/batch-scheduler.md. The scheduler is in scheduler.go.
+// docs/batch-scheduler.md. The scheduler is in scheduler.go. With -jobs it plays your own jobs:
+//
+//	go run ./examples/tenants -batch -jobs jobs.csv -nodes 40 -guarantees ads=200,search=120
 //
 // With -fair, two teams of weights 1 and 3 compete with pods of one GPU, and end at their fair
 // shares. That simulates every scheduling cycle, so it takes 100 nodes unless -nodes is given.
@@ -41,54 +43,35 @@ func main() {
 	os.Exit(code)
 }
 
-const traceNodes, fairNodes, batchNodes = 1523, 100, 20
-
 // run returns the exit code: 0, 1 if something failed, 2 for wrong arguments.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	flags := flag.NewFlagSet("tenants", flag.ContinueOnError)
-	flags.SetOutput(io.Discard)
-	nodes := flags.Int("nodes", traceNodes, "how many of the trace's `nodes` to use, evenly taken from the list")
-	fair := flags.Bool("fair", false, "divide the GPUs between two teams of weights 1 and 3, on 100 nodes by default")
-	batch := flags.Bool("batch", false, "play days of jobs through a batch scheduler, on 20 nodes by default")
-	var source trace.Source
-	source.AddFlag(flags)
-	err := flags.Parse(args)
-	switch {
-	case errors.Is(err, flag.ErrHelp):
-		fmt.Fprint(stdout, "Usage: tenants [flags]\n\n"+
-			"Three teams reclaim their guarantees from a fourth that has borrowed them.\n\n")
-		flags.SetOutput(stdout)
-		flags.PrintDefaults()
+	o, err := parse(args, stdout)
+	if errors.Is(err, flag.ErrHelp) {
 		return 0
-	case err != nil:
-	case flags.NArg() > 0:
-		err = fmt.Errorf("unexpected argument %q", flags.Arg(0))
-	case *fair && *batch:
-		err = errors.New("-fair and -batch are different scenes: choose one")
-	case *nodes < 1 || *nodes > traceNodes:
-		err = fmt.Errorf("-nodes %d: the trace has 1 to %d", *nodes, traceNodes)
 	}
 	if err != nil {
 		fmt.Fprintln(stderr, "tenants:", err, "(-h lists the flags)")
 		return 2
 	}
-	scene, usual := play, traceNodes
-	switch {
-	case *fair:
-		scene, usual = playFair, fairNodes
-	case *batch:
-		scene, usual = playAllJobs, batchNodes
-	}
-	given := false
-	flags.Visit(func(f *flag.Flag) { given = given || f.Name == "nodes" })
-	if !given {
-		*nodes = usual
-	}
-	if err := scene(ctx, source, *nodes, stdout); err != nil {
+	if err := playScene(ctx, o, stdout, stderr); err != nil {
 		fmt.Fprintln(stderr, "tenants:", err)
 		return 1
 	}
 	return 0
+}
+
+func playScene(ctx context.Context, o options, stdout, stderr io.Writer) error {
+	switch {
+	case o.fair:
+		return playFair(ctx, o.source, o.nodes, stdout)
+	case o.batch:
+		w, err := loadWorkload(o)
+		if err != nil {
+			return err
+		}
+		return playBatch(ctx, w, stdout, stderr)
+	}
+	return play(ctx, o.source, o.nodes, stdout)
 }
 
 // hours is how long it takes until the returning teams want all of their guarantees.

@@ -2,142 +2,137 @@ package main
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/trace"
 )
 
-// The batch scheduler of docs/batch-scheduler.md. The file batch.go plays days of jobs through it.
-
-// A recipe is the choices that a batch scheduler makes. The zero value is the library's defaults.
-type recipe struct {
-	rootQueues bool // teams have no parent
-	byCost     bool // victims are chosen by the work that they would lose
-	packed     bool // free GPUs are kept together
-	patient    bool // a job beyond its guarantee waits before it evicts
-}
-
-// evaluator returns the settings for a scheduling cycle.
-func (r recipe) evaluator(now time.Time) *preemption.Evaluator {
-	if r == (recipe{}) {
-		return &preemption.Evaluator{}
-	}
-	e := &preemption.Evaluator{
-		Budgets:  preemption.BudgetsRespected,
-		Eligible: preemption.SpareStuck(now, 2*time.Minute),
-	}
-	if r.byCost {
-		e.Orders = slices.Insert(preemption.DefaultOrders(), 1, preemption.LowestCost)
-	}
-	if r.packed {
-		e.Pack = trace.GPU
-	}
-	return e
-}
+// This file is the loop of docs/batch-scheduler.md. Its updates of the cluster are in state.go, and
+// its moves in moves.go.
 
 // A scheduler keeps one cluster up to date, and decides for the pending jobs.
 type scheduler struct {
 	recipe
-	cluster   *preemption.Cluster
-	guarantee int64 // of each team
-	now       time.Time
-	// bound and evicted stand for the calls to the API server.
-	bound, evicted func(*job)
+	state
+	nextPlan  map[shape]time.Time // when relocate may be asked again
+	decisions int                 // how often the library was asked
 }
 
-// cycle tries each pending job once, in the order given.
+func newScheduler(r recipe, c *preemption.Cluster) scheduler {
+	return scheduler{recipe: r, state: state{cluster: c, lowest: map[string]int32{}}, nextPlan: map[shape]time.Time{}}
+}
+
+// cycle tries each pending job once. The caller sorts them by priority, and then by their wait.
 func (s *scheduler) cycle(ctx context.Context, pending []*job) error {
-	if err := s.updateCosts(); err != nil {
-		return err
-	}
-	e := s.evaluator(s.now)
+	s.refresh()
+	var borrowers []*job
 	for _, j := range pending {
-		if err := s.schedule(ctx, e, j); err != nil {
+		if s.guaranteedFirst && !s.nominated(j) && !s.withinGuarantee(j) {
+			borrowers = append(borrowers, j)
+		} else if err := s.try(ctx, j); err != nil {
+			return err
+		}
+	}
+	for _, j := range borrowers {
+		if err := s.try(ctx, j); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// schedule decides for one job, and carries the decision out.
-func (s *scheduler) schedule(ctx context.Context, e *preemption.Evaluator, j *job) error {
-	r, err := e.Preempt(ctx, s.cluster, j.pod)
-	if err != nil {
-		return err
-	}
-	if s.patient && s.shouldWait(j, r) {
+// try schedules a job, unless it is hopeless, or an equal job was refused and nothing has changed since.
+func (s *scheduler) try(ctx context.Context, j *job) error {
+	if !s.nominated(j) && (s.refused[j.shape] || s.isHopeless(ctx, j)) {
+		s.refused[j.shape] = true
 		return nil
 	}
-	if err := s.cluster.Commit(r); err != nil {
-		return err
-	}
-	switch r.Outcome {
-	case preemption.OutcomeFits:
-		return s.bind(j, r.Node)
-	case preemption.OutcomePreempt:
-		for _, victim := range r.Delete {
-			err = errors.Join(err, s.evict(victim))
-		}
+	acted, err := s.schedule(ctx, j)
+	if acted || s.nominated(j) { // a refusal may have cleared the nomination
+		s.refresh()
+	} else {
+		s.refused[j.shape] = true
 	}
 	return err
 }
 
-// shouldWait reports whether a job beyond its team's guarantee has waited for less GPU time than its
-// plan would destroy.
-func (s *scheduler) shouldWait(j *job, r *preemption.Result) bool {
-	var destroyed int64
-	for _, victim := range r.Delete {
-		destroyed += victim.Cost
+// isHopeless reports whether a job has no right to evict, and too few nodes have room for it. Most
+// jobs that wait in a busy cluster are such, and counting nodes costs far less than a refusal.
+func (s *scheduler) isHopeless(ctx context.Context, j *job) bool {
+	if s.mayPreempt(j) {
+		return false
 	}
-	waited := j.gpuSeconds(s.now.Sub(j.queued))
-	return waited < destroyed && !s.withinGuarantee(j)
-}
-
-// withinGuarantee reports whether a pending job's team could run it without borrowing.
-func (s *scheduler) withinGuarantee(j *job) bool {
-	use := s.cluster.QueueUse(j.pod.Queue)[trace.GPU]
-	if !s.nominated(j) { // a nominated pod is part of its queue's use already
-		use += j.pod.Requests[trace.GPU]
-	}
-	return use <= s.guarantee
-}
-
-func (s *scheduler) nominated(j *job) bool {
-	isJob := func(p *preemption.Pod) bool { return p.Object == j }
-	return slices.ContainsFunc(s.cluster.Nodes(), func(n *preemption.Node) bool {
-		return slices.ContainsFunc(s.cluster.NominatedTo(n.Name), isJob)
-	})
-}
-
-// updateCosts tells the cluster what evicting each running pod would destroy by now.
-func (s *scheduler) updateCosts() error {
-	for _, n := range s.cluster.Nodes() {
-		for _, p := range slices.Clone(s.cluster.PodsOn(n)) {
-			priced := *p
-			priced.Cost = p.Object.(*job).workAtRisk(s.now)
-			if err := s.cluster.UpdatePod(&priced); err != nil {
-				return err
-			}
+	missing := len(j.pods)
+	for _, err := range s.evaluator(s.now).Fitting(ctx, s.cluster, j.pods[0]) {
+		missing--
+		if missing == 0 || err != nil { // the decision will report the error
+			return false
 		}
 	}
-	return nil
+	return true
 }
 
-func (s *scheduler) bind(j *job, n *preemption.Node) error {
-	j.started = s.now
-	running := *j.pod
-	running.NodeName, running.Start, running.Cost = n.Name, s.now, j.workAtRisk(s.now)
-	s.bound(j)
-	return s.cluster.UpdatePod(&running)
+// schedule decides for one job, and reports whether it has bound, evicted or moved anything.
+func (s *scheduler) schedule(ctx context.Context, j *job) (acted bool, err error) {
+	d, err := s.decide(ctx, j)
+	if err == nil && d.outcome == preemption.OutcomePreempt && s.byCost && s.costsAreStale() {
+		if err := s.updateCosts(); err != nil {
+			return false, err
+		}
+		d, err = s.decide(ctx, j)
+	}
+	if err != nil || s.shouldWait(j, d.victims) {
+		return false, err
+	}
+	if err := d.commit(); err != nil {
+		return false, err
+	}
+	switch d.outcome {
+	case preemption.OutcomeFits:
+		return true, s.bind(j, d.assignments)
+	case preemption.OutcomePreempt:
+		return true, s.evict(d.victims)
+	case preemption.OutcomeUnhelpful:
+		return s.moveFor(ctx, j)
+	}
+	return false, nil
 }
 
-// evict adds to what Commit has recorded when the victim has to be gone, which SpareStuck reads.
-func (s *scheduler) evict(victim *preemption.Pod) error {
-	leaving := *s.cluster.Pod(victim.Namespace, victim.Name)
-	leaving.TerminatesAt = s.now.Add(grace)
-	s.evicted(victim.Object.(*job))
-	return s.cluster.UpdatePod(&leaving)
+// A decision is what the results for a pod and for a gang have in common.
+type decision struct {
+	outcome     preemption.Outcome
+	assignments []preemption.Assignment
+	victims     []*preemption.Pod
+	commit      func() error
+}
+
+func (s *scheduler) decide(ctx context.Context, j *job) (decision, error) {
+	s.decisions++
+	e := s.evaluator(s.now)
+	if j.isGang() {
+		r, err := e.PreemptGroup(ctx, s.cluster, j.gang(), nil)
+		if err != nil {
+			return decision{}, err
+		}
+		return decision{r.Outcome, r.Assignments, r.Delete, func() error { return s.cluster.CommitGroup(r) }}, nil
+	}
+	r, err := e.Preempt(ctx, s.cluster, j.pods[0])
+	if err != nil {
+		return decision{}, err
+	}
+	assignments := []preemption.Assignment{{Pod: j.pods[0], Node: r.Node}}
+	return decision{r.Outcome, assignments, r.Delete, func() error { return s.cluster.Commit(r) }}, nil
+}
+
+// shouldWait reports whether a job beyond its team's guarantee has waited for less GPU time than
+// its plan would destroy.
+func (s *scheduler) shouldWait(j *job, victims []*preemption.Pod) bool {
+	return s.patient && !s.withinGuarantee(j) && j.waited(s.now) < totalCost(victims)
+}
+
+func totalCost(pods []*preemption.Pod) (sum int64) {
+	for _, p := range pods {
+		sum += p.Cost
+	}
+	return sum
 }

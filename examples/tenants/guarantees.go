@@ -1,0 +1,74 @@
+package main
+
+import (
+	"encoding/csv"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// guarantees is the value of the flag -guarantees: GPUs by team.
+type guarantees map[string]int64
+
+// add reads a list such as ads=32,search=16. It is a CSV row, so a team's name may have a comma.
+func (g guarantees) add(list string) error {
+	row := csv.NewReader(strings.NewReader(list))
+	row.TrimLeadingSpace = true
+	entries, err := row.Read()
+	if err != nil {
+		return fmt.Errorf("want a list such as ads=32,search=16 (%w)", err)
+	}
+	for _, entry := range entries {
+		at := strings.LastIndex(entry, "=")
+		gpus, err := strconv.ParseInt(strings.TrimSpace(entry[at+1:]), 10, 32)
+		if at < 1 || err != nil || gpus < 0 {
+			return fmt.Errorf("%q is not a team with a whole number of GPUs, such as ads=32", entry)
+		}
+		team := strings.TrimSpace(entry[:at])
+		if _, twice := g[team]; twice {
+			return fmt.Errorf("the team %q is named twice", team)
+		}
+		g[team] = gpus * wholeGPU
+	}
+	return nil
+}
+
+func (g guarantees) sum() (gpus int64) {
+	for _, guarantee := range g {
+		gpus += guarantee
+	}
+	return gpus
+}
+
+// applyTo replaces all guarantees of a workload, so a team that is not named gets none.
+func (g guarantees) applyTo(w *workload) error {
+	for _, name := range slices.Sorted(maps.Keys(g)) {
+		if !slices.ContainsFunc(w.teams, func(t batchTeam) bool { return t.name == name }) {
+			return fmt.Errorf("-guarantees names the team %q, which has no jobs; without the flag they are %s",
+				name, listGuarantees(w.teams))
+		}
+	}
+	if g.sum() > w.capacity() {
+		return fmt.Errorf("-guarantees add up to %d GPUs, but the nodes have %d; lower them or raise -nodes",
+			g.sum()/wholeGPU, w.capacity()/wholeGPU)
+	}
+	for i, t := range w.teams {
+		w.teams[i].guarantee = g[t.name]
+	}
+	return nil
+}
+
+// listGuarantees writes the guarantees in the form of the flag.
+func listGuarantees(teams []batchTeam) string {
+	var entries []string
+	for _, t := range teams {
+		entry := fmt.Sprintf("%s=%g", t.name, float64(t.guarantee)/wholeGPU)
+		if strings.ContainsAny(entry, `,"`) {
+			entry = `"` + strings.ReplaceAll(entry, `"`, `""`) + `"`
+		}
+		entries = append(entries, entry)
+	}
+	return strings.Join(entries, ",")
+}

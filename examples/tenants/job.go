@@ -1,0 +1,93 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/trace"
+	"example.com/preemption/relocate"
+)
+
+// GPUs are counted in thousandths, because a pod may ask for a part of one.
+const (
+	wholeGPU = 1000
+	nodeGPUs = 8 * wholeGPU // a larger job is a gang
+)
+
+// A shape is all that a decision knows about a pending job, so jobs of one shape get the same answer.
+// If your jobs also differ in node selectors or tolerations, add those.
+type shape struct {
+	team              string
+	priority          int32
+	gpus, cpu, memory int64
+}
+
+// nodes returns how many nodes a job needs. It has one pod on each.
+func (s shape) nodes() int64 { return (s.gpus + nodeGPUs - 1) / nodeGPUs }
+
+// A submission is a job as its owner submits it.
+type submission struct {
+	shape
+	name     string
+	at       time.Time
+	duration time.Duration
+}
+
+// A job is one pod, or a gang of pods that start and stop together. After an eviction it is queued
+// again, and resumes at its last checkpoint.
+type job struct {
+	shape
+	name            string
+	pods            []*preemption.Pod // as they are while pending
+	checkpoint      time.Duration     // between the times at which it saves its work
+	queued, started time.Time
+	moves           []relocate.Move // that have reserved nodes for its next start
+}
+
+// newJob divides the GPUs of a gang between its pods as evenly as whole GPUs allow. The first
+// pod is the smallest.
+func newJob(s submission, checkpoint time.Duration) *job {
+	j := &job{shape: s.shape, name: s.name, checkpoint: checkpoint, queued: s.at}
+	for i := range s.nodes() {
+		p := &preemption.Pod{
+			Namespace: s.team, Name: s.name, Queue: s.team, Priority: s.priority, Object: j,
+			Requests: preemption.Resources{trace.GPU: s.gpus, preemption.CPU: s.cpu, preemption.Memory: s.memory},
+		}
+		if s.nodes() > 1 {
+			p.Name, p.Group = fmt.Sprint(s.name, "-", i), s.name
+			p.Requests[trace.GPU] = (s.gpus/wholeGPU + i) / s.nodes() * wholeGPU
+		}
+		p.UID = p.Name
+		j.pods = append(j.pods, p)
+	}
+	return j
+}
+
+func (j *job) isGang() bool { return len(j.pods) > 1 }
+
+func (j *job) gang() *preemption.Gang {
+	return &preemption.Gang{Namespace: j.team, Name: j.name, Priority: j.priority, Members: j.pods}
+}
+
+// group makes the library evict or move the pods of a gang together.
+func (j *job) group() *preemption.PodGroup {
+	return &preemption.PodGroup{
+		Namespace: j.team, Name: j.name, Priority: j.priority, DisruptionMode: preemption.DisruptAll,
+	}
+}
+
+func gpuSeconds(gpus int64, d time.Duration) int64 { return gpus * int64(d.Seconds()) / wholeGPU }
+
+// waited returns the GPU seconds for which a pending job has waited.
+func (j *job) waited(now time.Time) int64 { return gpuSeconds(j.gpus, now.Sub(j.queued)) }
+
+// worked returns for how long a running job has done useful work.
+func (j *job) worked(now time.Time) time.Duration { return max(now.Sub(j.started)-restart, 0) }
+
+// workAtRisk returns the GPU seconds that evicting one running pod would destroy. It counts that
+// pod's GPUs alone, because the library adds up the pods of a gang.
+func workAtRisk(p *preemption.Pod, now time.Time) int64 {
+	j := p.Object.(*job)
+	return gpuSeconds(p.Requests[trace.GPU], j.worked(now)%j.checkpoint+grace+restart)
+}
