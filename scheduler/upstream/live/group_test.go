@@ -86,6 +86,37 @@ func TestGroupGivesUpTheRoomThatItKept(t *testing.T) {
 	c.awaitPods("small", 1, bound)
 }
 
+// A gang has evicted two batch pods on each of two nodes. While they terminate, a higher pod takes the free
+// cpu of the first node, where only a database is left. That member moves, and the other stays.
+func TestResumedGroupSparesAMoreImportantPod(t *testing.T) {
+	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.GenericWorkload, true)
+	c := newCluster(t)
+	c.gate.open()
+	for class, priority := range map[string]int32{"low": 100, "database": 500, "urgent": 1000, "higher": 2000} {
+		c.class(class, priority)
+	}
+	old := time.Now().Add(-time.Hour)
+	for i := range 2 {
+		node := fmt.Sprint("node-", i)
+		c.node(node, "4")
+		c.pod(fmt.Sprint("db-", i), node, "database", "db", "1", old)
+		c.pod(fmt.Sprint("batch-a", i), node, "low", "batch", "1", old)
+		c.pod(fmt.Sprint("batch-b", i), node, "low", "batch", "1", old)
+	}
+	c.startSchedulerWith(strings.NewReplacer("budgets: AsUpstream", "budgets: Respected"), "--feature-gates=GenericWorkload=true")
+	c.gang("gang", "urgent", 2, "3")
+	terminating := func(p *v1.Pod) bool { return p.DeletionTimestamp != nil }
+	c.awaitPods("batch", 4, terminating)
+
+	c.pod("other", "node-2", "low", "batch", "4", old)
+	c.node("node-2", "4")
+	c.pod("agent", "node-0", "higher", "agent", "1", old)
+	c.awaitPods("other", 1, terminating)
+	c.finishTerminating()
+	c.awaitPods("gang", 2, bound)
+	c.awaitPods("db", 2, func(p *v1.Pod) bool { return !terminating(p) })
+}
+
 func bound(p *v1.Pod) bool { return p.Spec.NodeName != "" }
 
 // awaitPods waits until so many pods of a name prefix pass a test.
