@@ -2,17 +2,20 @@ package command
 
 import "testing"
 
-// Without the argument the DaemonSet's pod is the victim: it comes last on its node, and its node first.
-func TestSparePinnedIsReadFromTheConfiguration(t *testing.T) {
-	config := func(args string) string {
-		return " -o name --scheduler-config " + manifest(t, `
+// withPluginArgs returns the flags for a profile that enables the plugin with these arguments.
+func withPluginArgs(t *testing.T, args string) string {
+	return " -o name --scheduler-config " + manifest(t, `
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles:
 - plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}
   pluginConfig: [{name: Preemption, args: {`+args+`}}]
 `)
-	}
+}
+
+// Without the argument the DaemonSet's pod is the victim: it comes last on its node, and its node first.
+func TestSparePinnedIsReadFromTheConfiguration(t *testing.T) {
+	config := func(args string) string { return withPluginArgs(t, args) }
 	oneNode := nodeDoc("a1") + podDoc("api-1", "Deployment", "a1", 1, 2, "") +
 		podDoc("logs-1", "DaemonSet", "a1", 1, 2, "") + podDoc("p", "Deployment", "", 100, 2, "")
 	twoNodes := emptyNodes + podDoc("logs-1", "DaemonSet", "a1", 1, 4, "") +

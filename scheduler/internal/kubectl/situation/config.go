@@ -182,6 +182,10 @@ func (s *Situation) applyConfig() {
 	if c.policy.SparePinned {
 		s.Note("this is not what kube-scheduler does: the profile sets sparePinned")
 	}
+	if c.policy.EvictInTurn > 0 {
+		s.Note("the profile sets evictInTurn, but this answer does not show turns: victims that violate a PDB "+
+			"are evicted one after another, so their preemptor may start up to %v later", c.policy.EvictInTurn)
+	}
 	s.Evaluator.Victims, s.Evaluator.Budgets = c.policy.Victims, c.policy.Budgets
 }
 
