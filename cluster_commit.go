@@ -124,8 +124,11 @@ func checkDecision(victims []*Victim, cleared []*Pod, hasNode bool) error {
 			return fmt.Errorf("preemption: commit: victim %d has no pods, or not each of them its node", i)
 		}
 	}
-	if slices.Contains(cleared, nil) || len(cleared) > 0 && !hasNode {
-		return errors.New("preemption: commit: nominations are to be cleared, of no pod or to no node")
+	if i := slices.Index(cleared, nil); i >= 0 {
+		return fmt.Errorf("preemption: commit: ClearNominations[%d] is nil: remove it", i)
+	}
+	if len(cleared) > 0 && !hasNode {
+		return errors.New("preemption: commit: the result has ClearNominations but no node: set the node, or empty the list")
 	}
 	return nil
 }

@@ -175,7 +175,8 @@ func (e *Evaluator) validate(c *Cluster, preemptor *Pod) error {
 	}
 	if e.Victims == VictimsBest {
 		if _, ok := criteria(e.Orders); !ok {
-			return fmt.Errorf("preemption: pod %s: %w", preemptor, ErrOrders)
+			i := len(leadingCriteria(e.Orders))
+			return fmt.Errorf("preemption: pod %s: Orders[%d] is %q: %w", preemptor, i, e.Orders[i].Name, ErrOrders)
 		}
 	}
 	if len(c.nodes) == 0 {

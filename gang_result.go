@@ -75,8 +75,7 @@ type Disruptions struct {
 	Pods, PodGroups, CompositePodGroups int
 }
 
-// Message returns kube-scheduler's text about the gang's preemption, empty if it
-// fits and, in 1.36, if preemption succeeds.
+// Message returns kube-scheduler's text about the gang's preemption. It is empty if the gang fits.
 func (r *GangResult) Message() string {
 	text := r.Reason
 	switch r.Outcome {

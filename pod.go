@@ -189,7 +189,7 @@ func validatePod(p *Pod) error {
 		return nil
 	}
 	if _, found := p.Requests[PodCount]; found {
-		return fmt.Errorf("preemption: pod %s: it requests %q: a pod takes one place on its node without saying so", p, PodCount)
+		return fmt.Errorf("preemption: pod %s: remove %q from its Requests: every pod takes one pod slot without requesting it", p, PodCount)
 	}
 	if name, found := p.Requests.negative(); found {
 		return fmt.Errorf("preemption: pod %s: request for %s is negative: %d", p, name, p.Requests[name])

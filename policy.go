@@ -84,7 +84,7 @@ const ReasonProtectedBy = "Victims are protected by disruption budget "
 
 // ErrOrders is returned for [VictimsBest] with orders that it cannot follow: it
 // takes those of [DefaultOrders], [LowestCost] and [FewestPinned], in any order, each at most once.
-var ErrOrders = errors.New("the best victims are defined by the built-in orders alone, each at most once")
+var ErrOrders = errors.New("VictimsBest supports only the default orders, LowestCost and FewestPinned, each at most once")
 
 // criteria returns which of the built-in ones the orders are; no orders are
 // the default ones. ok is false if one is not, or is there twice.
