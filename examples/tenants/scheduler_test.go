@@ -131,6 +131,17 @@ func TestPageJobWithinItsGuaranteeStarts(t *testing.T) {
 	s.expect([]*job{owner, young}, []string{"owner", "young"}, nil)
 }
 
+func TestMovesDoNotCountOnAStuckPod(t *testing.T) {
+	s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 8, "web": 8})
+	check(t, s.evict(s.runs("stuck", "web", 1, 0, 0).pods))
+	stuck := *s.cluster.Pod("web", "stuck")
+	stuck.Termination = preemption.TerminatingByPreemption
+	check(t, s.cluster.UpdatePod(&stuck))
+	s.now = s.now.Add(time.Hour)
+	s.runs("healthy", "web", 1, 1, 0)
+	s.expect([]*job{s.submit("owner", "ads", 0, 8, time.Hour)}, nil, []string{"healthy"})
+}
+
 func TestMovesAreNotMadeInVain(t *testing.T) {
 	for name, c := range map[string]struct {
 		guarantee, gpus int64
