@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"text/tabwriter"
+	"time"
 )
 
 // loadWorkload returns the jobs that the flags ask for.
@@ -36,8 +37,9 @@ func loadJobFile(o options) (*workload, error) {
 	return fileWorkload(file, o.nodes, o.guarantees.sum())
 }
 
-// decisionsPerReport makes a long replay report its progress every few seconds. A short one stays silent.
-const decisionsPerReport = 10_000
+// stepsPerReport makes a long replay report its progress every few seconds. A short one stays silent.
+// A step is a cycle or a decision, because a job can wait through many cycles without a decision.
+const stepsPerReport = 20_000
 
 // playBatch plays a workload once for each recipe, and prints what each has cost.
 func playBatch(ctx context.Context, w *workload, out, progress io.Writer) error {
@@ -55,9 +57,10 @@ func playBatch(ctx context.Context, w *workload, out, progress io.Writer) error 
 		}
 		reported := 0
 		err = p.run(ctx, func() {
-			if p.decisions >= reported+decisionsPerReport {
-				fmt.Fprintf(progress, "%s: %d of %d jobs have finished\n", r.name, p.finished, len(w.jobs))
-				reported = p.decisions
+			if steps := p.cycles + p.decisions; steps >= reported+stepsPerReport {
+				fmt.Fprintf(progress, "%s, day %d: %d of %d jobs have finished\n",
+					r.name, 1+p.ticks/int(24*time.Hour/tick), p.finished, len(w.jobs))
+				reported = steps
 			}
 		})
 		if err != nil {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -85,17 +84,15 @@ func (c *canceller) Write(p []byte) (int, error) {
 	return c.Builder.Write(p)
 }
 
+// The second job waits for a month, in cycles that need no decision.
 func TestLongRunShowsProgressAndCanBeInterrupted(t *testing.T) {
-	file := []byte("submit,team,gpus,duration\n")
-	for i := range 11_000 {
-		file = fmt.Appendf(file, "%d,ads,1,0\n", 60*i)
-	}
 	path := filepath.Join(t.TempDir(), "jobs.csv")
-	check(t, os.WriteFile(path, file, 0o666))
+	check(t, os.WriteFile(path, []byte("submit,team,gpus,duration\n0,ads,8,2592000\n0,ads,8,60\n"), 0o666))
 	ctx, cancel := context.WithCancel(t.Context())
 	stderr := &canceller{cancel: cancel}
-	code := run(ctx, []string{"-batch", "-jobs", path}, io.Discard, stderr)
-	if want := "the defaults: 9999 of 11000 jobs have finished\n"; code != 1 || !strings.HasPrefix(stderr.String(), want) {
+	code := run(ctx, []string{"-batch", "-jobs", path, "-nodes", "1"}, io.Discard, stderr)
+	want := "the defaults, day 14: 0 of 2 jobs have finished\n"
+	if code != 1 || !strings.HasPrefix(stderr.String(), want) {
 		t.Errorf("exit code %d and %q, want 1 and first %q", code, stderr, want)
 	}
 }

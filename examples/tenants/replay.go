@@ -47,6 +47,7 @@ type replay struct {
 	stays    map[*job]*stay
 	begun    int              // stays so far
 	ticks    int              // so far
+	cycles   int              // the ticks so far at which a job was pending
 	leaving  map[int][]*job   // by the tick at which their pods will be gone
 	running  map[string]int64 // GPUs by team
 	deadline time.Time        // by which another job has to arrive or finish
@@ -84,6 +85,7 @@ func (p *replay) run(ctx context.Context, progress func()) error {
 			}
 			p.pending = slices.DeleteFunc(p.pending, func(j *job) bool { return p.stays[j].ends > 0 })
 			p.countWaiting()
+			p.cycles++
 		}
 		progress()
 		p.now, p.ticks = p.now.Add(tick), p.ticks+1
