@@ -30,7 +30,8 @@ func (d *Decider) stuckPods(now time.Time) sets.Set[types.UID] {
 }
 
 // stuckVictim reports whether choosing the victim would only mean waiting for a stuck pod. A stuck member
-// does not shield the running pods of its group.
+// does not shield the running pods of its group. SpareStuck would take it out of the group instead, and
+// kube-scheduler's check accepts only whole groups.
 func (g *guard) stuckVictim(pods []*v1.Pod) bool {
 	isStuck := func(pod *v1.Pod) bool { return g.stuck.Has(pod.UID) }
 	return slices.ContainsFunc(pods, isStuck) && !slices.ContainsFunc(pods, running)

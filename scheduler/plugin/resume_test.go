@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
@@ -227,6 +228,23 @@ func TestPreemptorDoesNotWaitForAStuckVictim(t *testing.T) {
 		}
 		if path != "group" && (!slices.Equal(b.last().HeldBy, []decide.Rule{decide.RuleStuck}) || b.last().Agreement != decide.Agreed) {
 			t.Errorf("held by %v, %s; want stuck and no disagreement", b.last().HeldBy, b.last().Agreement)
+		}
+	})
+}
+
+// The group's pod on n2 is stuck, and its other pod runs on n1.
+func TestStuckMemberDoesNotShieldItsGroup(t *testing.T) {
+	eachPreemptor(t, twoWays, func(t *testing.T, s setup, path string) {
+		s.features.EnableGenericWorkload, s.groups = true, []*schedulingv1beta1.PodGroup{podGroup("job", 10)}
+		s.pods = []*v1.Pod{pod("running", "n1", 10, 2000, 1), pod("lost", "n2", 10, 2000, 1)}
+		s.pods[1].DeletionTimestamp = &metav1.Time{Time: time.Now().Add(-time.Hour)}
+		for _, p := range s.pods {
+			p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: new("job")}
+		}
+		b := newPolicyBench(t, s)
+		b.wantDeleted(path, urgent("a"), "running")
+		if path != "group" && b.last().Agreement != decide.Agreed {
+			t.Errorf("kube-scheduler's check says %s", b.last().Agreement)
 		}
 	})
 }

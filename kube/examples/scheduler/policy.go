@@ -2,11 +2,9 @@ package main
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/kube/stable"
 )
 
 func newEvaluator() *preemption.Evaluator {
@@ -14,17 +12,17 @@ func newEvaluator() *preemption.Evaluator {
 		Filters: append(preemption.DefaultFilters(), reservedNodes),
 		Orders:  []preemption.Order{preemption.LowestHighestPriority, preemption.FewestPods, fewestUnowned},
 		Budgets: preemption.BudgetsRespected,
-		Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
-			return !slices.ContainsFunc(v.Pods, stuck)
+		Eligible: func(preemptor *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
+			return preemption.SpareStuck(time.Now(), overdue)(preemptor, v, n)
 		},
 	}
 }
 
-// stuck reports a pod whose grace period is long over. Waiting for a terminating victim costs
-// nothing, so preemptors would choose it again and again.
+// overdue is how long after its grace period a pod counts as stuck.
+const overdue = 2 * time.Minute
+
 func stuck(pod *preemption.Pod) bool {
-	graceEnds := stable.PodOf(pod).DeletionTimestamp
-	return graceEnds != nil && time.Since(graceEnds.Time) > 2*time.Minute
+	return !pod.TerminatesAt.IsZero() && time.Since(pod.TerminatesAt) > overdue
 }
 
 // reservedNodes keeps a node with this label for the namespace that the label names.

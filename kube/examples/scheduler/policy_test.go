@@ -87,3 +87,12 @@ func TestWorkersNominationHoldsAtItsGangsPriority(t *testing.T) {
 		}
 	}
 }
+
+func TestStuckMemberDoesNotShieldItsGang(t *testing.T) {
+	lost, running := member(fixture.PodOn("b", "lost", 1, "cpu", "4"), 2), member(fixture.PodOn("a", "running", 1, "cpu", "4"), 2)
+	lost.DeletionTimestamp = &metav1.Time{Time: time.Now().Add(-time.Hour)}
+	s := offline(t, lost, running, fixture.PodOn("", "urgent", 9, "cpu", "4"))
+	if victims := s.planFor(t, "urgent").victims; len(victims) != 1 || victims[0].Name != "running" {
+		t.Errorf("victims %v, want the member that runs", victims)
+	}
+}
