@@ -32,6 +32,7 @@ type submission struct {
 	name     string
 	at       time.Time
 	duration time.Duration
+	line     int // in the file of -jobs
 }
 
 // A job is one pod, or a gang of pods that start and stop together. After an eviction it is queued

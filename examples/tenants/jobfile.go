@@ -99,7 +99,7 @@ func readJobFile(file io.Reader) (*jobFile, error) {
 			f.withoutGPUs++
 		case len(f.jobs) > 0 && j.at.Sub(f.jobs[0].at).Abs() > longestSpan:
 			return nil, t.reject(submitColumn, fmt.Sprintf(
-				"is more than ten years from the time on %s; write all times in the same way", f.jobs[0].name))
+				"is more than ten years from the time on line %d; write all times in the same way", f.jobs[0].line))
 		default:
 			f.jobs = append(f.jobs, j)
 		}
@@ -110,9 +110,18 @@ func readJobFile(file io.Reader) (*jobFile, error) {
 	if len(f.jobs) == 0 {
 		return nil, fmt.Errorf("line %d: no job with GPUs follows the header; add a row for each job", t.headerLine)
 	}
-	unifyTeams(f.jobs)
 	slices.SortStableFunc(f.jobs, func(a, b submission) int { return a.at.Compare(b.at) })
+	unifyTeams(f.jobs)
+	nameByArrival(f.jobs)
 	return f, nil
+}
+
+// nameByArrival names each job after the row that it would have in a sorted file with one row of headings.
+// Names break ties between victims, so a title or the order of the rows must not change them.
+func nameByArrival(jobs []submission) {
+	for i := range jobs {
+		jobs[i].name = fmt.Sprint("row ", i+2)
+	}
 }
 
 // unifyTeams makes Ads and ads one team, under the spelling that comes first.
@@ -125,9 +134,9 @@ func unifyTeams(jobs []submission) {
 	}
 }
 
-// readJob reads the current row. The job is named after its line.
+// readJob reads the current row.
 func readJob(t *table) (j submission, err error) {
-	j.name, j.team = fmt.Sprint("line ", t.line()), t.cell(teamColumn)
+	j.line, j.team = t.line(), t.cell(teamColumn)
 	if j.at, err = readSubmitTime(t); err != nil {
 		return j, err
 	}
@@ -154,6 +163,9 @@ func readJob(t *table) (j submission, err error) {
 }
 
 func readPriority(t *table) (int32, error) {
+	if t.cell(priorityColumn) == "" {
+		return 0, t.reject(priorityColumn, "is empty; give every job a priority, such as 0, or remove the column")
+	}
 	// Kubernetes reserves the priorities above a billion for system-critical pods.
 	priority, err := readNumber(t, priorityColumn, -1e9, 1e9, "a whole number")
 	if err == nil && priority != math.Trunc(priority) {

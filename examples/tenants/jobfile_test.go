@@ -34,8 +34,8 @@ func inUTF16(text string, order binary.AppendByteOrder) string {
 
 func TestSpreadsheetsGiveTheSameJobs(t *testing.T) {
 	want := []submission{
-		{shape: shape{team: "ads", priority: 5, gpus: 16_000}, at: time.Unix(60, 0), duration: time.Hour},
-		{shape: shape{team: "007", priority: -1, gpus: 500}, at: time.Unix(90, 0), duration: 1500 * time.Millisecond},
+		{name: "row 2", shape: shape{team: "ads", priority: 5, gpus: 16_000}, at: time.Unix(60, 0), duration: time.Hour},
+		{name: "row 3", shape: shape{team: "007", priority: -1, gpus: 500}, at: time.Unix(90, 0), duration: 1500 * time.Millisecond},
 	}
 	replace := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(cleanFile) }
 	for name, file := range map[string]string{
@@ -65,7 +65,9 @@ func TestSpreadsheetsGiveTheSameJobs(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		same := func(a, b submission) bool { return a.shape == b.shape && a.at.Equal(b.at) && a.duration == b.duration }
+		same := func(a, b submission) bool {
+			return a.name == b.name && a.shape == b.shape && a.at.Equal(b.at) && a.duration == b.duration
+		}
 		if !slices.EqualFunc(got.jobs, want, same) {
 			t.Errorf("%s: the jobs are %v, want %v", name, got.jobs, want)
 		}
@@ -116,6 +118,7 @@ func TestErrorsSayWhere(t *testing.T) {
 		{header + `0,ads,1,"3,600",0`, "may be thousands"},
 		{"submit;team;gpus;duration\n0;ads;1;3.600", "may be thousands"},
 		{header + "0,ads,1,99999999,0", "from 0 to 31536000"},
+		{header + "0,ads,1,60,", `line 2, column 5 (priority): "" is empty`},
 		{header + "0,ads,1,60,0.5", "line 2, column 5"},
 		{header + "0,ads,1,60,2000000000", "line 2, column 5"},
 		{header + "01/02/2024 09:00,ads,1,60,0", "a time such as 2024-01-31 09:00:00"},

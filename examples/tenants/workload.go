@@ -139,8 +139,8 @@ func fileWorkload(file *jobFile, nodeCount int, guaranteed int64) (*workload, er
 		nodeCount = int(min(math.Ceil(needed), mostNodes))
 	}
 	if largest.nodes() > int64(nodeCount) {
-		return nil, fmt.Errorf("the job on %s needs %d nodes, but there are %d; raise -nodes or remove the job",
-			largest.name, largest.nodes(), nodeCount)
+		return nil, fmt.Errorf("the job on line %d needs %d nodes, but there are %d; raise -nodes or remove the job",
+			largest.line, largest.nodes(), nodeCount)
 	}
 	for i := range nodeCount {
 		w.nodes = append(w.nodes, &preemption.Node{
