@@ -46,7 +46,7 @@ func (g guarantees) sum() (gpus int64) {
 func (g guarantees) applyTo(w *workload) error {
 	for _, name := range slices.Sorted(maps.Keys(g)) {
 		if !slices.ContainsFunc(w.teams, func(t batchTeam) bool { return t.name == name }) {
-			return fmt.Errorf("-guarantees names the team %q, which has no jobs; without the flag they are %s",
+			return fmt.Errorf("-guarantees names the team %q, which has no jobs; the teams and their default guarantees are %s",
 				name, listGuarantees(w.teams))
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"example.com/preemption"
 )
 
-// This file is the loop of docs/batch-scheduler.md. Its updates of the cluster are in state.go, and
-// its moves in moves.go.
+// This file is the loop of docs/batch-scheduler.md. A copy also needs recipe.go for the settings,
+// job.go for the jobs, state.go for the updates of the cluster, and moves.go for the moves.
 
 // A scheduler keeps one cluster up to date, and decides for the pending jobs.
 type scheduler struct {
@@ -48,7 +48,8 @@ func (s *scheduler) try(ctx context.Context, j *job) error {
 		return nil
 	}
 	acted, err := s.schedule(ctx, j)
-	if acted || s.nominated(j) { // a refusal may have cleared the nomination
+	// If the job was nominated, a refusal has cleared the nomination, and that changes the cluster too.
+	if acted || s.nominated(j) {
 		s.refresh()
 	} else {
 		s.refused[j.shape] = true
@@ -57,7 +58,8 @@ func (s *scheduler) try(ctx context.Context, j *job) error {
 }
 
 // isHopeless reports whether a job has no right to evict, and too few nodes have room for it. Most
-// jobs that wait in a busy cluster are such, and counting nodes costs far less than a refusal.
+// jobs that wait in a busy cluster are such, and counting nodes costs far less than a refusal. The count
+// relies on newJob: a gang's first pod is its smallest, and no two of its pods fit on one node.
 func (s *scheduler) isHopeless(ctx context.Context, j *job) bool {
 	if s.mayPreempt(j) {
 		return false

@@ -25,7 +25,8 @@ type state struct {
 	unused   map[string]int64 // of a team's guarantee; negative if the team borrows
 }
 
-// refresh has to be called after the cluster has changed.
+// refresh forgets the refusals, and counts the nominations and unused guarantees again. Call it after
+// the cluster has changed.
 func (s *state) refresh() {
 	s.refused, s.reserved, s.unused = map[shape]bool{}, map[*job]int64{}, map[string]int64{}
 	for _, n := range s.cluster.Nodes() {
