@@ -77,6 +77,8 @@ func TestCausesAreNamed(t *testing.T) {
 		{"after the update", revised, "", "explain db-0", 1, "Cause: pod db-0 has the old template"},
 		{"Parallel replaces it", emptyNodes + db("podManagementPolicy: Parallel,", 9) + tooLarge, db("podManagementPolicy: Parallel,", 1), "simulate", 0, "^2 pods started"},
 		{"its own old pod", alone, web(2, ""), "explain", 1, "would fit on node a1 without the old pod web-a.*Recreate"},
+		{"two old pods", alone + podDoc("web-b", "Deployment", "a1", 100, 0, ""), strings.Replace(web(2, ""), "spec: {",
+			"spec: {replicas: 2,", 1), "simulate", 1, "without the old pods web-a, web-b, which"},
 		{"its own anti-affinity", alone, web(1, apartFrom("web", "")), "simulate", 1, "would fit on node a1 without the old pod web-a"},
 		{"not its old pod", alone, web(9, ""), "simulate", 1, "Insufficient cpu; the rollout stalls and keeps the old pod web-a"},
 		{"the twelfth workload", many, "", "simulate", 1, "Deployment default/z: 0/2 nodes are available: 2 node.s. didn't match Pod's node affinity"},

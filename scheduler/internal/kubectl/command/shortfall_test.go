@@ -19,13 +19,20 @@ func TestShortfallsHaveFigures(t *testing.T) {
 	sidecar := cpu("proxy, restartPolicy: Always", "2")
 	nominated := withStatus(doc("v1 Pod", "first", podSpec(100, 1, "")), "nominatedNodeName: a1")
 	const gpu = "spec: {containers: [{name: a, resources: {limits: {example.com/gpu: 1}}}]}"
-	const three = "the pod requests 3 cpu, but the nodes that it could otherwise use have at most 1 free, " +
-		"or 2 without their pods of lower priority\n"
+	const asItIs = "the pod requests 3 cpu, but the nodes that it could otherwise use have at most 1 free"
+	const three = asItIs + ", or 2 without their pods of lower priority\n"
+	large := cluster
+	for i := range 100 {
+		large += sizedNode(fmt.Sprint("c", i), "cpu: 1, pods: 9", "")
+	}
 	cases := []commandCase{
 		{"explain", cluster, pod(3, ""), "explain", 1, three},
 		{"simulate", cluster, pod(3, ""), "simulate", 1, three},
 		{"capacity", cluster, pod(3, ""), "capacity", 1, three},
-		{"a kubelet", cluster, pod(3, "nodeName: a1"), "explain", 1, three},
+		{"a kubelet", cluster, pod(3, "nodeName: a1"), "explain", 1, asItIs + "\n"},
+		{"it may not preempt", cluster + pod(3, "preemptionPolicy: Never"), "", "explain p", 1, asItIs + "\n"},
+		{"nor in a simulation", cluster + pod(3, "preemptionPolicy: Never"), "", "simulate", 1, asItIs + "; its preemptionPolicy"},
+		{"a large cluster", large, pod(3, ""), "simulate", 1, three},
 		{"larger than a node", emptyNodes, pod(5, ""), "explain", 1, "4 free, and the largest has only 4 allocatable"},
 		{"only nodes that it may use", cluster, pod(3, "nodeSelector: {kubernetes.io/hostname: b1}"), "explain", 1,
 			"at most 0 free"},
@@ -41,7 +48,10 @@ func TestShortfallsHaveFigures(t *testing.T) {
 		{"a sidecar after it", cluster, pod(1, "initContainers: ["+cpu("load", "4")+sidecar+"]"), "explain", 1,
 			"4 cpu (init container load: 4), but"},
 		{"overhead", cluster + pod(2, "overhead: {cpu: 500m}"), "", "explain p", 1,
-			"2500m cpu (container a: 2, overhead: 500m), but the nodes that it could otherwise use have at most 1000m"},
+			"2500m cpu (container a: 2000m, overhead: 500m), but the nodes that it could otherwise use have at most 1000m"},
+		{"parts that are not whole", cluster + pod(2, "overhead: {cpu: 500m}, initContainers: ["+
+			cpu("proxy, restartPolicy: Always", "500m")+"]"), "", "explain p", 1,
+			"3000m cpu (container a: 2000m, sidecar proxy: 500m, overhead: 500m), but"},
 		{"the pod's own request", cluster, pod(1, "resources: {requests: {cpu: 3}}"), "explain", 1,
 			"3 cpu (set by spec.resources), but"},
 	}
@@ -91,15 +101,18 @@ func TestFiguresComeFromUsableNodes(t *testing.T) {
 		{"a rival that can be evicted", cluster(1, ""), pod("cpu: 5", apartFrom("rival", "")), "explain", 1,
 			"at most 300m free, or 4000m without"},
 		{"another resource", cluster(500, ", memory: 8Gi"), pod("cpu: 2, memory: 1Gi", ""), "explain", 1,
-			"could otherwise use have at most 300m free; .* the suitable nodes that lack it have at most 0 free"},
+			"could otherwise use have at most 300m free; .* the suitable nodes that lack it have at most 0 free " +
+				`\(on node b1, which also lacks cpu\)`},
 		{"no usable node", nodeDoc("b1") + diskInZoneA, pod("cpu: 5", usesDisk), "explain", 1,
 			"ruled out for other reasons; .* volume disk"},
 		{"GPUs behind a taint", emptyNodes + gpus, gpuPod, "explain", 1,
 			"1 example.com/gpu, but the nodes that have any are ruled out for other reasons\n"},
-		{"pod slots", oneSlot, pod("cpu: 1", ""), "explain", 1, "Too many pods; .* node a1 has 1 of 1 slots taken"},
+		{"pod slots", oneSlot, pod("cpu: 1", ""), "explain", 1, "Too many pods; .* are full: node a1 has 1 of 1 slots taken\n"},
+		{"pod slots and cpu", oneSlot, pod("cpu: 5", ""), "explain", 1, `4 free \(on node a1, which also lacks a pod slot\).*` +
+			"needs a pod slot, but node a1 has 1 of 1 slots taken and also lacks cpu\n"},
 	})
 	runSilentCases(t, []commandCase{
-		{"every node is usable", cluster(500, ""), pod("cpu: 2", ""), "explain", 1, "would not help|ruled out"},
+		{"every node is usable", cluster(500, ""), pod("cpu: 2", ""), "explain", 1, "would not help|ruled out|also lacks"},
 	})
 }
 
@@ -107,6 +120,7 @@ func TestAmountsHaveOneUnit(t *testing.T) {
 	cluster := sizedNode("a1", "cpu: 4, pods: 9, memory: 7291996Ki, ephemeral-storage: 479151816691, "+
 		"hugepages-2Mi: 1030Mi, example.com/epc: 98566144", "") +
 		requesting("cache", 500, "memory: 500M", "nodeName: a1") + requesting("batch", 1, "memory: 3Gi", "nodeName: a1")
+	nearlyFull := sizedNode("a1", "cpu: 4, pods: 9, memory: 8389108Ki", "") + requesting("db", 500, "memory: 8Gi", "nodeName: a1")
 	pod := func(amount string) string {
 		return strings.Replace(requesting("p", 100, "cpu: 1", ""), "requests:", "limits: {"+amount+"}, requests:", 1)
 	}
@@ -115,6 +129,10 @@ func TestAmountsHaveOneUnit(t *testing.T) {
 			"7168Mi memory, .* 3572Mi free, or 6644Mi without .* only 7121Mi allocatable"},
 		{"a decimal request", cluster, pod("memory: 7G"), "explain", 1, "memory 7G\n.* 7000M memory, .* 3745M free"},
 		{"one byte short", cluster, pod("memory: 6967003905"), "explain", 1, "6645Mi memory, .* or 6644Mi without"},
+		{"parts", cluster + requesting("p", 100, "memory: 7Gi", "overhead: {memory: 500M}"), "", "explain p", 1,
+			`7645Mi memory \(container a: 7168Mi, overhead: 477Mi\)`},
+		{"less than a unit", nearlyFull, pod("memory: 4Gi"), "explain", 1, "4096Mi memory, .* have less than 1Mi free\n"},
+		{"in its steps", nearlyFull, pod("memory: 4Gi"), "explain --steps --what-if priority=900", 0, `\(less than 1Mi of 8192Mi free\)`},
 		{"a large disk", cluster, pod("ephemeral-storage: 500Gi"), "explain", 1, "500Gi ephemeral-storage, .* 446Gi free"},
 		{"huge pages", cluster, pod("hugepages-2Mi: 2Gi"), "explain", 1, "2Mi 2Gi\n.* 2048Mi hugepages-2Mi, .* 1030Mi free"},
 		{"an extended resource", cluster, pod("example.com/epc: 128Mi"), "explain", 1, "128Mi example.com/epc, .* 94Mi free"},

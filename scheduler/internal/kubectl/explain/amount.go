@@ -67,7 +67,15 @@ func UnitFor(name string, request int64, others ...int64) Unit {
 func (u Unit) divides(n int64) bool { return n%u.size == 0 }
 
 // Down writes an amount that is free. An overcommitted node has none.
-func (u Unit) Down(n int64) string { return u.times(n / u.size) }
+func (u Unit) Down(n int64) string { return u.bounded("", n) }
+
+// bounded writes a free amount after words such as "at most ". One that rounds to nothing is not called 0.
+func (u Unit) bounded(words string, n int64) string {
+	if 0 < n && n < u.size {
+		return "less than " + u.times(1)
+	}
+	return words + u.times(n/u.size)
+}
 
 // Up writes an amount that is requested or missing.
 func (u Unit) Up(n int64) string {

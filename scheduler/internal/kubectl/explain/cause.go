@@ -32,7 +32,7 @@ func causeOf(ctx context.Context, s *situation.Situation, r *Report) (string, er
 	case r.Gang != nil:
 		return "", nil
 	case r.State == explanation.StateNoHelp:
-		return infeasible(s, x, roll())
+		return infeasible(s, x.Preemptor, x, roll())
 	}
 	if i := slices.IndexFunc(x.Delete, situation.Static); i >= 0 {
 		return fmt.Sprintf("its victim %s is a static pod, which keeps running", x.Delete[i]), nil
@@ -57,9 +57,9 @@ func causeOf(ctx context.Context, s *situation.Situation, r *Report) (string, er
 }
 
 // infeasible says why no node is feasible: the scheduler's count of reasons, and what is behind it.
-func infeasible(s *situation.Situation, x *preemption.Examination, roll rollout) (string, error) {
-	pod := x.Preemptor
-	short, err := shortfalls(s, x)
+// It takes the pod itself, because [examineFilters] may have examined a copy that never preempts.
+func infeasible(s *situation.Situation, pod *preemption.Pod, x *preemption.Examination, roll rollout) (string, error) {
+	short, err := shortfalls(s, pod, x)
 	if err != nil {
 		return "", err
 	}
@@ -167,7 +167,7 @@ func pendingCause(ctx context.Context, s *situation.Situation, l *situation.Ledg
 	if err != nil || x.Outcome == preemption.OutcomeFits { // by itself, but its gang does not
 		return p.Reason, err
 	}
-	cause, err := infeasible(now, x, roll)
+	cause, err := infeasible(now, d.Pods[0], x, roll)
 	switch {
 	case p.Now.Group != "":
 		cause = join(p.Reason, cause)
@@ -188,7 +188,7 @@ func gangCause(ctx context.Context, s *situation.Situation, g *Gang) (string, er
 			return "", err
 		}
 		if x.Outcome != preemption.OutcomeFits {
-			cause, err := infeasible(s, x, rollout{})
+			cause, err := infeasible(s, pod, x, rollout{})
 			return fmt.Sprintf("for member %s, %s", pod.Name, cause), err
 		}
 	}

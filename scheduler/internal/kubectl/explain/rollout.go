@@ -88,10 +88,17 @@ func (r rollout) blocks(s *situation.Situation, x *preemption.Examination) (stri
 	}
 	node, err := feasibleWithout(s, x, func(n *preemption.Node) []*preemption.Pod { return onNode[n.Name] })
 	if node == "" || err != nil {
-		return "the rollout stalls and keeps the old pod " + someOf(podNames(r.old)), err
+		return "the rollout stalls and keeps " + oldPods(r.old), err
 	}
-	return fmt.Sprintf("it would fit on node %s without the old pod %s, which the rollout keeps until a new one "+
-		"is ready: %s", node, someOf(podNames(onNode[node])), r.wayOut()), nil
+	return fmt.Sprintf("it would fit on node %s without %s, which the rollout keeps until a new one "+
+		"is ready: %s", node, oldPods(onNode[node]), r.wayOut()), nil
+}
+
+func oldPods(pods []*preemption.Pod) string {
+	if len(pods) == 1 {
+		return "the old pod " + pods[0].Name
+	}
+	return "the old pods " + someOf(podNames(pods))
 }
 
 // feasibleWithout returns the first node that some of its pods keep from being feasible, or "".

@@ -33,12 +33,11 @@ type survey struct {
 	needs     preemption.Resources // the pod's requests, and one pod slot
 	filters   preemption.Prepared  // all but the one for resources; nil if none concerns the pod
 	// The rooms of the nodes that are not known to be ruled out for good: with all their pods, and
-	// without those of lower priority.
+	// without those of lower priority if the pod may preempt.
 	asIs, cleared []room
 }
 
-func newSurvey(s *situation.Situation, x *preemption.Examination) (*survey, error) {
-	pod := x.Preemptor
+func newSurvey(s *situation.Situation, pod *preemption.Pod, x *preemption.Examination) (*survey, error) {
 	others := slices.DeleteFunc(slices.Clone(s.EvaluatorFor(pod).Filters), func(f preemption.Filter) bool {
 		return f.Name() == names.NodeResourcesFit
 	})
@@ -53,7 +52,10 @@ func newSurvey(s *situation.Situation, x *preemption.Examination) (*survey, erro
 			continue
 		}
 		asIs, cleared := v.roomsOn(n)
-		v.asIs, v.cleared = append(v.asIs, asIs), append(v.cleared, cleared)
+		v.asIs = append(v.asIs, asIs)
+		if pod.PreemptionPolicy != preemption.PreemptNever {
+			v.cleared = append(v.cleared, cleared)
+		}
 	}
 	return v, nil
 }
@@ -114,14 +116,15 @@ func (v *survey) nominatedTo(n *preemption.Node) []*preemption.Pod {
 	})
 }
 
-// lacksOnly reports whether the room has enough of every other resource.
-func (v *survey) lacksOnly(r room, resource string) bool {
+// alsoLacks returns the other resources of which the room has too little, sorted.
+func (v *survey) alsoLacks(r room, resource string) (others []string) {
 	for other, amount := range v.needs {
 		if other != resource && r.free[other] < amount {
-			return false
+			others = append(others, other)
 		}
 	}
-	return true
+	slices.Sort(others)
+	return others
 }
 
 // rejection says what keeps the pod out of a room, resources aside.

@@ -16,9 +16,9 @@ import (
 
 // shortfalls gives the figures behind each "Insufficient" and "Too many pods" among the reasons of
 // the nodes. They come only from nodes that the pod could use if it requested less.
-func shortfalls(s *situation.Situation, x *preemption.Examination) (sentences []string, err error) {
+func shortfalls(s *situation.Situation, pod *preemption.Pod, x *preemption.Examination) (sentences []string, err error) {
 	var short []string
-	for _, resource := range slices.Sorted(maps.Keys(needsOf(x.Preemptor))) {
+	for _, resource := range slices.Sorted(maps.Keys(needsOf(pod))) {
 		if slices.ContainsFunc(x.Nodes, func(n preemption.NodeReport) bool { return reportsShortage(&n, resource) }) {
 			short = append(short, resource)
 		}
@@ -26,7 +26,7 @@ func shortfalls(s *situation.Situation, x *preemption.Examination) (sentences []
 	if len(short) == 0 {
 		return nil, nil
 	}
-	v, err := newSurvey(s, x)
+	v, err := newSurvey(s, pod, x)
 	if err != nil {
 		return nil, err
 	}
@@ -57,13 +57,14 @@ type figures struct {
 	resource      string
 	nodes         string // says which nodes were compared
 	asIs, cleared *room  // nil if the pod could use none
+	alsoLacking   string // the other resources that asIs lacks
 	largest       int64
 }
 
 // figures prefers the nodes that lack nothing else, because there a smaller request is all it takes.
 func (v *survey) figures(resource string) (f figures, err error) {
 	f = figures{resource: resource, nodes: "the nodes that it could otherwise use"}
-	wanted := func(r room) bool { return v.lacksOnly(r, resource) }
+	wanted := func(r room) bool { return len(v.alsoLacks(r, resource)) == 0 }
 	f.asIs, err = v.roomiest(v.asIs, resource, wanted)
 	if err == nil && f.asIs == nil {
 		f.nodes = "the suitable nodes that lack it"
@@ -72,6 +73,13 @@ func (v *survey) figures(resource string) (f figures, err error) {
 	}
 	if err != nil {
 		return f, err
+	}
+	if f.asIs != nil {
+		others := v.alsoLacks(*f.asIs, resource)
+		if i := slices.Index(others, preemption.PodCount); i >= 0 {
+			others[i] = "a pod slot"
+		}
+		f.alsoLacking = strings.Join(others, " and ")
 	}
 	f.cleared, err = v.roomiest(v.cleared, resource, wanted)
 	if err != nil {
@@ -88,9 +96,14 @@ func (v *survey) describe(f figures) string {
 	}
 	request := v.needs[f.resource]
 	free, freed := f.asIs.available(f.resource), f.cleared.available(f.resource)
-	unit := UnitFor(f.resource, request, free, freed, min(f.largest, request))
+	parts := partsOf(kube.PodOf(v.pod), v1.ResourceName(f.resource))
+	amounts := []int64{free, freed, min(f.largest, request)}
+	for _, x := range parts {
+		amounts = append(amounts, x.amount)
+	}
+	unit := UnitFor(f.resource, request, amounts...)
 	text := fmt.Sprintf("the pod requests %s %s", unit.Up(request), f.resource)
-	if origin := originOf(kube.PodOf(v.pod), v1.ResourceName(f.resource)); origin != "" {
+	if origin := originOf(parts, unit); origin != "" {
 		text += " (" + origin + ")"
 	}
 	offers := func(n *preemption.Node) bool { return n.Allocatable[f.resource] > 0 }
@@ -102,18 +115,21 @@ func (v *survey) describe(f figures) string {
 	case f.asIs == nil && f.cleared == nil:
 		return text + ", but the nodes that lack it are ruled out for other reasons too"
 	}
-	text += ", but " + f.nodes + " have at most "
+	text += ", but " + f.nodes + " have "
 	const evictions = " without their pods of lower priority"
-	switch {
-	case f.asIs == nil:
-		text += unit.Down(freed) + " free" + evictions
-	case freed/unit.size > free/unit.size:
-		text += unit.Down(free) + " free, or " + unit.Down(freed) + evictions
-	default:
-		text += unit.Down(free) + " free"
+	if f.asIs == nil {
+		text += unit.bounded("at most ", freed) + " free" + evictions
+	} else {
+		text += unit.bounded("at most ", free) + " free"
+		if f.alsoLacking != "" {
+			text += fmt.Sprintf(" (on node %s, which also lacks %s)", f.asIs.Node.Name, f.alsoLacking)
+		}
+		if freed/unit.size > free/unit.size {
+			text += ", or " + unit.Down(freed) + evictions
+		}
 	}
 	if f.largest < request {
-		text += ", and the largest has only " + unit.Down(f.largest) + " allocatable"
+		text += ", and the largest has " + unit.bounded("only ", f.largest) + " allocatable"
 	}
 	return text
 }
@@ -125,8 +141,14 @@ func describePodSlots(f figures) string {
 	}
 	limit := r.Node.Allocatable[preemption.PodCount]
 	taken := limit - r.free[preemption.PodCount] + int64(len(r.evicted))
-	return fmt.Sprintf("the pod needs a pod slot, but %s are full: node %s has %d of %d slots taken",
-		f.nodes, r.Node.Name, taken, limit)
+	full := fmt.Sprintf("node %s has %d of %d slots taken", r.Node.Name, taken, limit)
+	switch {
+	case f.alsoLacking != "":
+		full += " and also lacks " + f.alsoLacking
+	case f.asIs != nil:
+		full = f.nodes + " are full: " + full
+	}
+	return "the pod needs a pod slot, but " + full
 }
 
 // ruledOut names a node that was left out of the figures although it has more free, or returns "".
@@ -152,21 +174,41 @@ func (v *survey) ruledOut(f figures) (string, error) {
 	return "", nil
 }
 
-// originOf says which parts of a pod make up its request. It returns "" if that is one ordinary
-// container, where users look first.
-func originOf(p *v1.Pod, resource v1.ResourceName) string {
-	if p.Spec.Resources != nil && !p.Spec.Resources.Requests.Name(resource, "").IsZero() {
-		return "set by spec.resources"
+// A part is a container, or something else that adds to a pod's request.
+type part struct {
+	name   string
+	amount int64 // counted like the request; 0 if the part is all of it
+}
+
+// originOf lists the parts of a request. It returns "" for one ordinary container, where users look first.
+func originOf(parts []part, unit Unit) string {
+	if len(parts) == 1 && strings.HasPrefix(parts[0].name, "container ") {
+		return ""
 	}
-	type part struct {
-		name   string
-		amount int64 // in thousandths
+	var names []string
+	for _, x := range parts {
+		if x.amount > 0 {
+			x.name += ": " + unit.Up(x.amount)
+		}
+		names = append(names, x.name)
+	}
+	return someOf(names)
+}
+
+// partsOf returns the parts that make up a pod's request, the largest first.
+func partsOf(p *v1.Pod, resource v1.ResourceName) []part {
+	if p.Spec.Resources != nil && !p.Spec.Resources.Requests.Name(resource, "").IsZero() {
+		return []part{{name: "set by spec.resources"}}
 	}
 	with := func(parts []part, name string, requests v1.ResourceList) []part {
-		if q := requests[resource]; !q.IsZero() {
-			return append(slices.Clip(parts), part{name + ": " + q.String(), q.MilliValue()})
+		switch q := requests[resource]; {
+		case q.IsZero():
+			return parts
+		case resource == v1.ResourceCPU:
+			return append(slices.Clip(parts), part{name, q.MilliValue()})
+		default:
+			return append(slices.Clip(parts), part{name, q.Value()})
 		}
-		return parts
 	}
 	total := func(parts []part) (sum int64) {
 		for _, x := range parts {
@@ -195,12 +237,5 @@ func originOf(p *v1.Pod, resource v1.ResourceName) string {
 	}
 	costliest = with(costliest, "overhead", p.Spec.Overhead)
 	slices.SortStableFunc(costliest, func(a, b part) int { return cmp.Compare(b.amount, a.amount) })
-	var names []string
-	for _, x := range costliest {
-		names = append(names, x.name)
-	}
-	if len(names) == 1 && strings.HasPrefix(names[0], "container ") {
-		return ""
-	}
-	return someOf(names)
+	return costliest
 }
