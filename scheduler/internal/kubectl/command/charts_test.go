@@ -24,7 +24,7 @@ func TestHelmHooks(t *testing.T) {
 		{"a finished run", ran, web + hook("pre-install"), "simulate", 0, "^2 pods started.*replace their earlier run"},
 		{"a run that hangs", running, web + hook("pre-install"), "simulate", 0, "^2 pods started, 0 evicted"},
 		{"a run that Helm keeps", ran, web + hook("pre-install, helm.sh/hook-delete-policy: hook-failed"), "simulate", 0,
-			"Helm fails unless"},
+			"Helm or Argo CD may fail to create them: 1 .Job default/migrate"},
 		{"no hook", ran, web + workloadDoc("Job", "migrate", "", templateOf("migrate", 4, "")), "simulate", 2, "would be refused"},
 	}...))
 }

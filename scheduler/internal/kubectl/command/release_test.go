@@ -238,3 +238,81 @@ func TestAClaimThatIsAHook(t *testing.T) {
 		{"nor is one in use", cluster(usesDisk), asHook(claim, preInstall) + web, "simulate", 1, stays},
 	})
 }
+
+func TestHooksThatExistAlready(t *testing.T) {
+	web := deploymentOf("web", 1, 1, "")
+	upgraded := completeDump + marked(web, ofShop)
+	const kept = ", helm.sh/hook-delete-policy: hook-failed"
+	for name, object := range map[string]string{
+		"PersistentVolumeClaim default/x": doc("v1 PersistentVolumeClaim", "x", ""),
+		"ResourceQuota default/x":         doc("v1 ResourceQuota", "x", "spec: {hard: {pods: 9}}"),
+		"PodDisruptionBudget default/x":   pdbDoc("x", "maxUnavailable: 1", 0),
+		"PriorityClass x":                 doc("scheduling.k8s.io/v1 PriorityClass", "x", "value: 5"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			runCases(t, []commandCase{{"it is kept", upgraded + object, asHook(object, preUpgrade+kept) + web, "simulate", 0,
+				`hooks that exist already, .*: 1 \(` + name + `\); delete them first`}})
+			runSilentCases(t, []commandCase{
+				{"it is new", upgraded, asHook(object, preUpgrade+kept) + web, "simulate", 0, "exist already"},
+				{"it is replaced", upgraded + object, asHook(object, preUpgrade) + web, "simulate", 0, "exist already"},
+				{"another event", upgraded + object, asHook(object, preInstall+kept) + web, "simulate", 0, "exist already"},
+				{"it is no hook", upgraded + object, object + web, "simulate", 0, "exist already"},
+			})
+		})
+	}
+}
+
+func TestObjectsOfAnEarlierRelease(t *testing.T) {
+	web := deploymentOf("web", 1, 1, "")
+	upgraded := completeDump + marked(web, ofShop)
+	for kind, reference := range map[string]string{
+		"ServiceAccount": "serviceAccountName: x",
+		"Secret":         "initContainers: [{name: i, envFrom: [{secretRef: {name: x}}]}]",
+	} {
+		job := func(event string) string {
+			return asHook(workloadDoc("Job", "m", "", classlessTemplate("m", 1, reference)), event)
+		}
+		object := doc("v1 "+kind, "x", "")
+		chart, assumed := object+job(preUpgrade)+web, "Job default/m is assumed to find "+kind+" x from an earlier release"
+		t.Run(kind, func(t *testing.T) {
+			runCases(t, []commandCase{
+				{"nothing uses it", upgraded, chart, "simulate", 0, "^2 pods started.*" + assumed},
+				{"in an audit", upgraded, chart, "audit", 0, assumed},
+				{"a Job that never ran", upgraded + job(preUpgrade), chart, "simulate", 0, assumed},
+			})
+			const silent = "earlier release"
+			runSilentCases(t, []commandCase{
+				{"a workload uses it", upgraded + deploymentOf("api", 0, 1, reference), chart, "simulate", 0, silent},
+				{"a Job has used it", upgraded + withStatus(job(preUpgrade), "succeeded: 1"), chart, "simulate", 0, silent},
+				{"only pods are known", emptyNodes + podDoc("web-a", "Deployment", "a1", 0, 1, reference), chart,
+					"simulate", 0, silent},
+				{"a later hook", upgraded, object + job("helm.sh/hook: post-upgrade") + web, "simulate", 0, silent},
+			})
+		})
+	}
+}
+
+func TestUnknownHookEvents(t *testing.T) {
+	web := deploymentOf("web", 1, 1, "")
+	job := func(annotation string) string {
+		return asHook(workloadDoc("Job", "m", "", classlessTemplate("m", 1, "")), annotation)
+	}
+	const skipped = `^1 pod started.*unknown hook events, .*: 1 \(`
+	runCases(t, []commandCase{
+		{"misspelt", completeDump, job("helm.sh/hook: pre-instal") + web, "simulate", 0, skipped + `"pre-instal" on Job m`},
+		{"no dash", completeDump, job("helm.sh/hook: preinstall") + web, "simulate", 0, skipped + `"preinstall"`},
+		{"one of two", completeDump, job("helm.sh/hook: 'pre-install,upgrade'") + web, "simulate", 0, skipped + `"upgrade"`},
+		{"Argo CD", completeDump, job("argocd.argoproj.io/hook: PreSnyc") + web, "simulate", 0, skipped + `"PreSnyc"`},
+		{"another kind", completeDump, asHook(doc("v1 Secret", "s", ""), "helm.sh/hook: pre") + web, "simulate", 0,
+			skipped + `"pre" on Secret s`},
+		{"nothing else", completeDump, job("helm.sh/hook: pre-instal"), "simulate", 2, `unknown hook events.*"pre-instal"`},
+	})
+	var known []commandCase
+	for _, annotation := range []string{
+		"helm.sh/hook: 'Pre-Install, post-upgrade'", "helm.sh/hook: 'pre-delete,post-rollback'",
+		"helm.sh/hook: 'test,test-success'", "argocd.argoproj.io/hook: 'Sync,SyncFail,PostDelete'",
+	} {
+		known = append(known, commandCase{"known events", completeDump, job(annotation) + web, "simulate", 0, "unknown"})
+	}
+	runSilentCases(t, known)
+}

@@ -47,7 +47,7 @@ func TestHooksRunInTurn(t *testing.T) {
 			"replace their earlier run"},
 		{"unless told not to", ran,
 			hookJob("migrate", argo+"PreSync, argocd.argoproj.io/hook-delete-policy: HookFailed", 2),
-			"simulate", 0, "Argo CD or Helm fails unless"},
+			"simulate", 0, `exist already, so Helm or Argo CD may fail .*\(Job default/migrate\)`},
 		{"not on failure", node, hookJob("m", argo+"SyncFail", 9) + web(1), "simulate", 0,
 			"^1 pod started, 0 evicted, 0 moved, 0 left pending"},
 		{"its earlier pod is evidence", secured, again, "simulate", 0, "admission added"},

@@ -44,7 +44,8 @@ func events[T any, P object[T]](convert func(P) Event) store {
 				c.Events = append(c.Events, convert(x.(P)))
 			}
 		},
-		apply: func(_, _ *Contents, _ func(metav1.Object) presence) {},
+		apply:    func(_, _ *Contents, _ func(metav1.Object) presence) {},
+		existing: func(_, _ *Contents) []metav1.Object { return nil },
 	}
 }
 

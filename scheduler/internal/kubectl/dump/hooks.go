@@ -34,12 +34,38 @@ func hookOf(x metav1.Object, tool string) hook {
 	if annotations[events] == "" {
 		return hook{}
 	}
-	plain := func(key string) string { return strings.ToLower(strings.ReplaceAll(annotations[key], "-", "")) }
+	plain := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "-", "")) }
 	n, _ := strconv.Atoi(annotations[weight]) // 0 if there is none
-	return hook{
-		events: plain(events), deletion: plain(events + "-delete-policy"), weight: n,
+	known, unknown := eventsOf(x, events)
+	h := hook{
+		events: plain(strings.Join(known, ",")), deletion: plain(annotations[events+"-delete-policy"]), weight: n,
 		name: cmp.Or(x.GetName(), x.GetGenerateName()), byArgoCD: tool == byArgoCD || events == argoHook,
 	}
+	if len(known) == 0 || len(unknown) > 0 && !h.byArgoCD { // one unknown event makes Helm skip the object
+		h.events = "-"
+	}
+	return h
+}
+
+// knownEvents has those of Helm 2 too, which older charts still name on purpose.
+var knownEvents = map[string]*regexp.Regexp{
+	helmHook: regexp.MustCompile(`(?i)^((pre|post)-(install|upgrade|delete|rollback)|test(-success|-failure)?|crd-install)$`),
+	argoHook: regexp.MustCompile(`(?i)^((pre|post)(sync|delete)|sync|syncfail|skip)$`),
+}
+
+// eventsOf splits the annotation helmHook or argoHook.
+func eventsOf(x metav1.Object, annotation string) (known, unknown []string) {
+	if x.GetAnnotations()[annotation] == "" {
+		return nil, nil
+	}
+	for event := range strings.SplitSeq(x.GetAnnotations()[annotation], ",") {
+		if event = strings.TrimSpace(event); knownEvents[annotation].MatchString(event) {
+			known = append(known, event)
+		} else {
+			unknown = append(unknown, event)
+		}
+	}
+	return known, unknown
 }
 
 // The events of hooks that run before the rest, after it, and at all.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	batchv1 "k8s.io/api/batch/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -74,6 +75,12 @@ func (a *application) setSurroundings(w *Workload) {
 			w.Lacks = a.whyMissing(w, d)
 		}
 	}
+	for _, d := range unmet {
+		if w.Lacks == "" && !a.hasSignOf(d.identity) {
+			a.unseen = append(a.unseen, fmt.Sprintf("%s is assumed to find %s %s from an earlier release, but nothing "+
+				"in the input uses it; if it is new, the pods do not start", w, d.kind, d.name))
+		}
+	}
 	w.Surroundings = a.contentsWith(func(x metav1.Object) presence {
 		// Even a pod that is refused needs its classes to be described.
 		if slices.ContainsFunc(unmet, func(d dependency) bool { return d.is(x) }) {
@@ -93,6 +100,22 @@ func (a *application) stillHas(w *Workload, d dependency) bool {
 func (a *application) mayHave(w *Workload, d dependency) bool {
 	_, known := a.before.has(d.identity)
 	return !known && a.releaseOf(w.Object).upgrade && !a.hookOf(d.object).deletedOnSuccess()
+}
+
+// hasSignOf reports whether something that has worked names the object, or the input is too poor to tell.
+func (a *application) hasSignOf(id identity) bool {
+	if len(a.stored) == 0 && (id.kind == "ConfigMap" || id.kind == "Secret") {
+		return true // the environment of pods is not read
+	}
+	inTemplate := func(w *Workload) bool {
+		job, isJob := w.Object.(*batchv1.Job)
+		worked := !isJob || job.Status.Succeeded > 0
+		return worked && slices.Contains(dependenciesOf(w.Namespace, &w.Templates[0].Pod.Spec), id)
+	}
+	inPod := func(p *v1.Pod) bool {
+		return p.Status.Phase != v1.PodPending && slices.Contains(dependenciesOf(p.Namespace, &p.Spec), id)
+	}
+	return slices.ContainsFunc(a.stored, inTemplate) || slices.ContainsFunc(a.before.Cluster.Pods, inPod)
 }
 
 func (a *application) whyMissing(w *Workload, d dependency) string {

@@ -37,6 +37,9 @@ type Manifest struct {
 
 	unsupported, untargeted, idleHooks, replacedHooks, lingeringHooks tally
 	installHooks, upgradeHooks, deselectedHooks                       tally // that are left out
+	unknownEvents                                                     tally
+	// unseen are warnings about objects that are assumed to exist without any sign of them.
+	unseen []string
 }
 
 type namespacedKind struct{ namespace, kind string }
@@ -76,6 +79,8 @@ func ReadManifest(names []string, o ManifestOptions) (*Manifest, error) {
 	m.resolveTemplates()
 	switch name := strings.Join(names, ", "); {
 	case len(m.Workloads) > 0 || len(m.others.Autoscalers) > 0 || o.PodsOptional:
+	case m.unknownEvents.n > 0:
+		return nil, fmt.Errorf("%s: want a pod or workload to install; %s: %v", name, unknownEventsWarning, m.unknownEvents)
 	case m.idleHooks.n > 0:
 		return nil, fmt.Errorf("%s: want a pod or workload to install; these hooks are left out: %v", name, m.idleHooks)
 	default:
@@ -106,6 +111,12 @@ func (m *Manifest) resolveTemplates() {
 func (m *Manifest) add(p piece) error {
 	meta := metadataOf(p)
 	name := meta.Name
+	for _, annotation := range []string{helmHook, argoHook} {
+		_, unknown := eventsOf(meta, annotation)
+		for _, event := range unknown {
+			m.unknownEvents.add(fmt.Sprintf("%.40q on %s %s", event, p.kind, cmp.Or(name, meta.GenerateName)))
+		}
+	}
 	if idleHook(meta) {
 		m.idleHooks.add(p.kind + " " + fullName("", name))
 		return nil
@@ -159,7 +170,9 @@ func (m *Manifest) Operates(namespace string) bool {
 	})
 }
 
-// Warnings say what of the manifest was passed over.
+const unknownEventsWarning = "unknown hook events, which make Helm or Argo CD skip the hook"
+
+// Warnings say what of the manifest was passed over or assumed.
 func (m *Manifest) Warnings() []string {
 	list := m.others.Warnings()
 	if len(m.Workloads) == 0 && m.deselectedHooks.n > 0 {
@@ -175,14 +188,17 @@ func (m *Manifest) Warnings() []string {
 		{m.upgradeHooks, "no workload of the Helm release exists, so this counts as an installation and its " +
 			"upgrade hooks are left out (Argo CD would run them)"},
 		{m.replacedHooks, "hooks that replace their earlier run"},
-		{m.lingeringHooks, "hooks lacking before-hook-creation: Argo CD or Helm fails unless the old run is deleted " +
-			"(Helm 4 first tries to update it)"},
+		{m.unknownEvents, unknownEventsWarning},
 	} {
 		if x.n > 0 {
 			list = append(list, x.what+": "+x.String())
 		}
 	}
-	return list
+	if m.lingeringHooks.n > 0 {
+		list = append(list, fmt.Sprintf("hooks that exist already, so Helm or Argo CD may fail to create them: %v; "+
+			"delete them first, or add before-hook-creation to their delete policy", m.lingeringHooks))
+	}
+	return append(list, m.unseen...)
 }
 
 // Budgets returns the manifest's PDBs.
@@ -204,6 +220,7 @@ func (m *Manifest) ApplyTo(c *Contents) error {
 	a.selectHooks()
 	m.Omitted = a.omitted()
 	m.replaceOldHooks(c)
+	a.findLingeringObjects()
 	a.selectClaims(c)
 	m.convertPodHooks()
 	for _, w := range m.Workloads {

@@ -31,6 +31,19 @@ func (m *Manifest) replaceOldHooks(c *Contents) {
 	}
 }
 
+// findLingeringObjects names the hooks that create no pods, exist already and are not deleted first.
+func (a *application) findLingeringObjects() {
+	manifest := a.others
+	manifest.Plugins.PersistentVolumeClaims = a.Claims
+	for _, k := range Kinds {
+		for _, x := range k.store.existing(&a.before, &manifest) {
+			if h := a.hookOf(x); h.events != "" && h.isCreated() && !h.replaces() {
+				a.lingeringHooks.add(k.Name + " " + fullName(x.GetNamespace(), x.GetName()))
+			}
+		}
+	}
+}
+
 func (w *Workload) isNamedLike(other *Workload) bool {
 	return w.Kind == other.Kind && w.Namespace == other.Namespace && w.Name == other.Name
 }

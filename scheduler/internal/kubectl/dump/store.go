@@ -20,6 +20,8 @@ type store struct {
 	// apply adds a manifest's objects that are present, replacing those of the same name. It changes
 	// no list or object in place, so copies of the contents stay as they are.
 	apply func(c, manifest *Contents, state func(metav1.Object) presence)
+	// existing returns the manifest's objects whose names are taken in c.
+	existing func(c, manifest *Contents) []metav1.Object
 }
 
 // Set stores the objects that an API server listed. They have the kind's Go type.
@@ -88,6 +90,14 @@ func into[T any, P object[T]](s scope, list func(*Contents) *[]P, prepare ...fun
 				}
 			}
 			*list(c) = all
+		},
+		existing: func(c, manifest *Contents) (found []metav1.Object) {
+			for _, x := range *list(manifest) {
+				if Find(*list(c), x.GetNamespace(), x.GetName()) != nil {
+					found = append(found, x)
+				}
+			}
+			return found
 		},
 	}
 }

@@ -121,7 +121,7 @@ func deletingCharts() []chartCase {
 			next:      []string{annotated(classOf("500"), always), usesClass.as("", recreate).String()}},
 		{name: "a Job that is not replaced", installed: []string{hookJob("low", 1, always), web},
 			next:        []string{hookJob("low", 2, always+", helm.sh/hook-delete-policy: hook-failed"), web},
-			warnings:    "lacking before-hook-creation",
+			warnings:    "hooks that exist already.*Job shop/hookjob",
 			unpredicted: &helmOutcome{Fails: true, Victims: counts{}, Running: counts{"web": 1}, Pending: counts{}}},
 		{name: "a class that is deleted", next: []string{annotated(classOf("5"), preInstall+succeeded), usesClass.String()}},
 	}
