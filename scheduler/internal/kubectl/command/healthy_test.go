@@ -37,6 +37,8 @@ func TestHealthyInstallationHasNoWarning(t *testing.T) {
 		{"audit", completeDump, chart, "audit -n shop", 0, "Warning"},
 		{"capacity", completeDump, web, "capacity -n shop", 0, "Warning"},
 		{"a large cluster and other kinds", cluster, chart, "simulate -n shop", 0, "Warning"},
+		{"hooks that fit only in turn", completeDump, deploymentOf("web", 2, 4, "") + hook("pre-install"),
+			"simulate -n shop", 0, "Warning"},
 		{"PDBs without an eviction", emptyNodes, web, "simulate", 0, "PodDisruptionBudgets"},
 	})
 }

@@ -316,3 +316,23 @@ func TestUnknownHookEvents(t *testing.T) {
 	}
 	runSilentCases(t, known)
 }
+
+func TestTheAssumedToolIsNamed(t *testing.T) {
+	web := workloadDoc("Deployment", "web", "", templateOf("web", 3, ""))
+	chart := func(helm, argo string, cpu int) string {
+		return web + hookJob("m", "helm.sh/hook: "+helm+", argocd.argoproj.io/hook: "+argo, cpu)
+	}
+	node := nodeDoc("a1")
+	const assumed = "Job default/m has different hook annotations for Helm and Argo CD; Helm's are followed"
+	runCases(t, []commandCase{
+		{"it fails with Helm", node, chart("post-install", "PreSync", 2), "simulate", 1, assumed},
+		{"it would fail with Argo CD", node, chart("pre-install", "PostSync", 2), "explain", 0, assumed},
+		{"Argo CD would skip it", node, chart("post-install", "Skip", 2), "simulate", 1, assumed},
+	})
+	const silent = "Argo CD"
+	runSilentCases(t, []commandCase{
+		{"there is room", node, chart("post-install", "PreSync", 1), "simulate", 0, silent},
+		{"both agree", node, chart("post-install", "PostSync", 2), "simulate", 1, silent},
+		{"Helm has installed it", node + marked(web, ofShop), chart("post-upgrade", "PreSync", 2), "simulate", 1, silent},
+	})
+}

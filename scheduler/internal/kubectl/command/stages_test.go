@@ -27,7 +27,7 @@ func TestHooksRunInTurn(t *testing.T) {
 	again := strings.Replace(webOf("Job", upgraded(plainSpec)), "name: web", "name: web, annotations: {"+before+"}", 1)
 	mixed := hookJob("m", "helm.sh/hook: 'post-install, pre-upgrade'", 1)
 	runCases(t, []commandCase{
-		{"capacity", node, hookJob("m", before, 3) + web(3), "simulate", 0, "^2 pods started.*assumed to run in turn"},
+		{"capacity", node, hookJob("m", before, 3) + web(3), "simulate", 0, "^2 pods started.*m-1 +leaves.*web-1 +arrives"},
 		{"quota", quota, hookJob("m", before, 3) + web(3), "explain", 0, "2 pending pods: fits 2"},
 		{"PreSync", quota, hookJob("m", argo+"PreSync", 3) + web(3), "simulate", 0, "^2 pods started"},
 		{"a hook that is a pod", node, pod + web(3), "simulate", 0, "^2 pods started"},
@@ -76,13 +76,14 @@ func TestCronJobsRunInTurn(t *testing.T) {
 		return strings.Replace(cronJob("urgent", "schedule: "+schedule, 3), "priority: 100", "priority: 900", 1)
 	}
 	runCases(t, []commandCase{
-		{"other times", node, nightly + urgent("0 13 * * *"), "simulate", 0, "^2 pods started, 0 evicted.*in turn"},
+		{"other times", node, nightly + urgent("0 13 * * *"), "simulate", 0, "^2 pods started, 0 evicted.*one schedule at a time"},
 		{"one waits", node, nightly + urgent("0 1 * * *"), "explain", 0, "2 pending pods: fits"},
 		{"too large", node, nightly + cronJob("big", "schedule: 0 0 * * *", 5), "simulate", 1,
 			"^1 pod started.*big: 0/1"},
 		{"beside a Deployment", node, nightly + workloadDoc("Deployment", "web", "", templateOf("web", 3, "")),
 			"simulate", 1, "nightly: 0/1"},
 	})
+	runSilentCases(t, []commandCase{{"all fit at once", emptyNodes, nightly + urgent("0 13 * * *"), "simulate", 0, "CronJobs are"}})
 }
 
 func TestHooksOfOneEvent(t *testing.T) {

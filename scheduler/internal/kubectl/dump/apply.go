@@ -81,6 +81,7 @@ func (w *Workload) checkStrategy(merged metav1.Object) error {
 func (w *Workload) becomes(merged metav1.Object, tool string) *Workload {
 	merged.SetNamespace(w.Namespace)
 	result := *w
+	result.Assumption = ""
 	result.Object, result.Templates, result.AppliedBy = merged, WorkloadOf(w.APIVersion, w.Kind, merged).Templates, tool
 	return &result
 }

@@ -224,7 +224,7 @@ func (m *Manifest) ApplyTo(c *Contents) error {
 	a.selectClaims(c)
 	m.convertPodHooks()
 	for _, w := range m.Workloads {
-		w.autoscaled = a.before.MinReplicas(w) > 0
+		w.autoscaled, w.Assumption = a.before.MinReplicas(w) > 0, a.assumedTool(w)
 		a.setSurroundings(w)
 	}
 	m.addScaled(c)

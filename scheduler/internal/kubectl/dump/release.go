@@ -70,6 +70,20 @@ func (a *application) selectHooks() {
 	}
 }
 
+// assumedTool says that a hook follows Helm although Argo CD, which would run it at another time or
+// never, may be in charge. It returns "" for any other workload.
+func (a *application) assumedTool(w *Workload) string {
+	if w.hook.events == "" || w.hook.byArgoCD || a.releaseOf(w.Object).tool != "" {
+		return ""
+	}
+	other := hookOf(w.Object, byArgoCD)
+	if w.Object.GetAnnotations()[argoHook] == "" || other.isCreated() && other.start().phase == w.hook.start().phase {
+		return ""
+	}
+	return w.String() + " has different hook annotations for Helm and Argo CD; Helm's are followed, because no " +
+		"workload shows that Argo CD manages the release"
+}
+
 // releaseName returns the name of an object's Helm release, or "" if the object does not tell.
 func releaseName(x metav1.Object) string {
 	return cmp.Or(x.GetLabels()["app.kubernetes.io/instance"], x.GetAnnotations()[releaseAnnotation])

@@ -42,8 +42,9 @@ type Workload struct {
 	// manifest applied. Lacks says which of the manifest's objects the pods need and do not find, or is "".
 	Surroundings *Contents
 	Lacks        string
-	// AppliedBy names the tool whose rules [Workload.AppliedTo] followed. Assumption says what it had
-	// to assume about fields that the manifest lacks, and is "" if the input left no doubt.
+	// AppliedBy names the tool whose rules [Workload.AppliedTo] followed. Assumption is "" if the input
+	// left no doubt. Otherwise it says which tool runs a manifest's hook, or in a result of AppliedTo,
+	// what becomes of fields that the manifest lacks.
 	AppliedBy, Assumption string
 
 	json     []byte

@@ -9,15 +9,15 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// noteSimplifications names the model's choice of nodes and its turns for hooks, if they can change
-// the answer. If every pod found free capacity, one more simulation tries it without them.
+// noteSimplifications names the model's choice of nodes and the turns that it guesses, if they can
+// change the answer. If every pod found free capacity, one more simulation tries it without them.
 func (m *Model) noteSimplifications(ctx context.Context, r *simulate.Report) error {
 	s := m.situation
 	sampled := len(s.Cluster.Nodes()) > 100 && m.cycles > 0
-	inTurn := slices.ContainsFunc(r.Pods, func(p simulate.PodReport) bool { return p.Succeeded })
+	guessed, notes := m.guessedTurns(r)
 	matter := contended(r)
-	if !matter && (m.ties > 0 || inTurn) {
-		other, err := m.replay(ctx, order{apply: withoutSimplifications}, r)
+	if !matter && (m.ties > 0 || len(notes) > 0) {
+		other, err := m.replay(ctx, order{apply: withoutSimplifications(guessed)}, r)
 		matter = err != nil || contended(other) // it may need objects that the answer itself does not
 	}
 	if !matter {
@@ -29,19 +29,43 @@ func (m *Model) noteSimplifications(ctx context.Context, r *simulate.Report) err
 	if sampled {
 		s.Note("all nodes were compared; above 100 nodes kube-scheduler compares a sample, and may choose other nodes and victims")
 	}
-	if inTurn {
-		s.Note("hooks, and CronJobs of different schedules, are assumed to run in turn, and each to finish")
+	for _, note := range notes {
+		s.Note("%s", note)
 	}
 	return context.Cause(ctx)
 }
 
-// withoutSimplifications decides ties the other way, and runs all Jobs at once and for ever.
-func withoutSimplifications(m *Model, _ *simulate.Report) {
-	m.lastOfEquals, m.PendingStage = true, 0
-	for i, w := range m.Workloads {
-		changed := *w // the plan shares w
-		changed.Stage, changed.Job.Finishes, changed.Job.Required = 0, false, false
-		m.Workloads[i] = &changed
+// guessedTurns returns the workloads that may run at another time than in the model, and the warnings
+// about them. Other hooks are no guess: their tool runs them in turn.
+func (m *Model) guessedTurns(r *simulate.Report) (guessed map[*simulate.Workload]bool, notes []string) {
+	guessed = map[*simulate.Workload]bool{}
+	for _, a := range m.plan.Applied {
+		finishes := func(p simulate.PodReport) bool { return p.Workload == a.Workload && p.Succeeded }
+		key, chart := m.plan.KeyOf(a.Sample), m.situation.Manifest.Workloads
+		if key.Kind == "CronJob" && slices.ContainsFunc(r.Pods, finishes) {
+			guessed[a.Workload] = true
+			notes = append(notes, "CronJobs are assumed to run last, one schedule at a time, and their Jobs to finish")
+		}
+		for _, w := range chart {
+			if w.Assumption != "" && len(chart) > 1 && w.String() == key.String() {
+				guessed[a.Workload], notes = true, append(notes, w.Assumption)
+			}
+		}
+	}
+	return guessed, notes
+}
+
+// withoutSimplifications decides ties the other way, and runs the guessed workloads from the start and for ever.
+func withoutSimplifications(guessed map[*simulate.Workload]bool) func(*Model, *simulate.Report) {
+	return func(m *Model, _ *simulate.Report) {
+		m.lastOfEquals = true
+		for i, w := range m.Workloads {
+			if guessed[w] {
+				changed := *w // the plan shares w
+				changed.Stage, changed.Job.Finishes, changed.Job.Required = 0, false, false
+				m.Workloads[i] = &changed
+			}
+		}
 	}
 }
 
