@@ -63,3 +63,19 @@ func TestWarningsThatCanChangeTheAnswer(t *testing.T) {
 		{"a new namespace", completeDump, web, "simulate -n shpo", 0, "namespace shpo does not exist"},
 	})
 }
+
+func TestAnUnchangedWorkloadIsNamedOnce(t *testing.T) {
+	web := deploymentOf("web", 1, 1, "")
+	running := completeDump + web + podDoc("web-a", "Deployment", "a1", 0, 1, "")
+	const once = "Deployment default/web is unchanged; --replicas N asks about N more pods"
+	cases := []commandCase{
+		{"simulate", running, web, "simulate", 0, once},
+		{"explain", running, web, "explain", 0, once},
+	}
+	waiting := completeDump + web + podDoc("web-a", "Deployment", "", 0, 1, "")
+	runCases(t, append(cases, commandCase{"its pod is pending", waiting, web, "explain", 0, "^Pod default/web-a.*" + once}))
+	for i := range cases {
+		cases[i].want = "Warning"
+	}
+	runSilentCases(t, cases)
+}

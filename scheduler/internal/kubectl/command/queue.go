@@ -93,6 +93,9 @@ func (o *explainOptions) explainPlayed(ctx context.Context, s *situation.Situati
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s loses all its replicas at once", explain.KeyOf(w)))
 		}
 	}
+	for _, name := range list.Unchanged { // a report has no field for it
+		r.Warnings = append(r.Warnings, name+" is unchanged; --replicas N asks about N more pods")
+	}
 	r.WhatIf = whatIf
 	return cmp.Or(o.printReport(ctx, s, r, out), o.listAnswer(list))
 }

@@ -44,10 +44,12 @@ func TestDroppedSettings(t *testing.T) {
 	runCases(t, []commandCase{
 		{"replicas", two, chart, "simulate", 0, scaled},
 		{"for a new autoscaler", two, chart + autoscaler, "simulate", 0, scaled},
+		{"whose minimum is higher", two, chart + strings.Replace(autoscaler, "maxReplicas", "minReplicas: 3, maxReplicas", 1),
+			"simulate", 0, "^1 pod started.*falls to 1 before .* skips that dip.*scaled from 2 to 1, then to 3,"},
 		{"set with kubectl scale", scaledBy("kubectl"), chart, "simulate", 0, scaled},
 		{"in an audit", two, chart, "audit", 1, "Helm is assumed to remove .*: replicas;"},
 		{"without Helm", emptyNodes + web("Deployment", "replicas: 2,") + pods, chart, "simulate", 0,
-			"assumed to keep .*: replicas;.*is unchanged"},
+			"is unchanged.*assumed to keep .*: replicas;"},
 		{"a strategy", tight, workloadDoc("Deployment", "web", "", templateOf("web", 2, "")), "simulate", 1,
 			"the rollout keeps.*: strategy.type;"},
 		{"a part of one", installed("Deployment", "strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},"),
@@ -64,6 +66,8 @@ func TestDroppedSettings(t *testing.T) {
 	const changes = "is assumed to|scaled from"
 	runSilentCases(t, []commandCase{
 		{"an autoscaler", two + autoscaler, chart + autoscaler, "simulate", 0, changes},
+		{"a higher minimum", two + autoscaler, chart + strings.Replace(autoscaler, "maxReplicas", "minReplicas: 3, maxReplicas", 1),
+			"simulate", 0, "falls to|then to"},
 		{"a custom autoscaler", scaledBy("proportional-autoscaler"), chart, "simulate", 0, changes},
 		{"defaults", installed("Deployment", "replicas: 1, strategy: {rollingUpdate: {maxSurge: 25%}},"), chart,
 			"simulate", 0, changes},

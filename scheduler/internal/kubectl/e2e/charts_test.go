@@ -37,7 +37,7 @@ func droppingCharts() []chartCase {
 			warnings: "Helm is assumed to remove .*: replicas;"},
 		{name: "replicas of an autoscaler", installed: []string{unscaled, autoscaler}, next: []string{unscaled, autoscaler},
 			meanwhile: func(c *cluster) { c.Kubectl(c.t, "", "scale", "deploy/web", "--replicas=3", "-n", namespace) },
-			warnings:  "^[^\n]* is unchanged[^\n]*$"},
+			warnings:  "^$"},
 		{name: "the strategy Recreate", installed: []string{large.as("", recreate).String()},
 			next: []string{large.newImage().String()}, warnings: "Helm is assumed to remove .*: strategy.type;"},
 		{name: "a surge", installed: []string{web.times(4).as("", surge).String()},

@@ -51,7 +51,7 @@ func (p *Printer) Queue(list *explain.Listed) error {
 	}
 	w.paragraph("", Sum(list), bold)
 	p.down(w, list.Workloads)
-	p.unchanged(w, list.Unchanged)
+	p.unchanged(w, list.Consequences)
 	if n := len(list.OtherVictims); n > 0 {
 		var names []string
 		for _, v := range list.OtherVictims {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"example.com/preemption/scheduler/explanation"
@@ -29,7 +30,7 @@ func (p *Printer) Simulation(ctx context.Context, x *explain.Played) error {
 	w := p.writer()
 	w.paragraph("", totals(x), bold)
 	p.down(w, x.Workloads)
-	p.unchanged(w, x.Unchanged)
+	p.unchanged(w, x.Consequences)
 	w.paragraph("", "Simulation: "+x.Report.Ending()+"."+reconciled(x), plain)
 	p.workloads(w, x.Workloads)
 	p.problems(w, x.Consequences, mostWorkloads, func(x explanation.WorkloadOutcome) bool { return x.Reason != "" })
@@ -80,8 +81,10 @@ func (p *Printer) down(w *writer, all []explanation.WorkloadOutcome) {
 	}
 }
 
-func (p *Printer) unchanged(w *writer, names []string) {
-	switch {
+func (p *Printer) unchanged(w *writer, c explanation.Consequences) {
+	switch names := c.Unchanged; {
+	case len(names) == 1 && !slices.ContainsFunc(c.Workloads, func(x explanation.WorkloadOutcome) bool { return x.Applied }):
+		w.paragraph("", names[0]+" is unchanged; --replicas N asks about N more pods.", plain)
 	case len(names) == 1:
 		w.paragraph("", names[0]+" is unchanged.", plain)
 	case len(names) > 1 && p.Wide:

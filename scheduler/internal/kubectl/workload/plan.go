@@ -241,12 +241,17 @@ func (p *Plan) apply(t *template) error {
 		}
 	}
 	p.forgetFailure(key, t)
+	stated := t.Replicas
 	// An autoscaler leaves a workload without replicas alone.
 	if least := p.situation.Contents.MinReplicas(t.of); 0 < t.Replicas && t.Replicas < least {
 		if least > dump.MaxReplicas {
 			return fmt.Errorf("%s: its HorizontalPodAutoscaler has minReplicas %d: want at most the limit of %d", t.of, least, dump.MaxReplicas)
 		}
 		p.situation.Note("%s gets %d replicas, the minReplicas of its HorizontalPodAutoscaler; scaling by load is not modelled", t.of, least)
+		if stated < replicas {
+			p.situation.Note("%s falls to %d before its HorizontalPodAutoscaler raises it; the simulation skips that dip, "+
+				"in which other pods can take the room", t.of, stated)
+		}
 		t.Replicas = least
 	}
 	rolls := !slices.Contains([]string{"Job", "ReplicaSet", "ReplicationController"}, key.Kind)
@@ -256,14 +261,19 @@ func (p *Plan) apply(t *template) error {
 		p.situation.Note("%s matches no node and gets no pods: check its node selector, affinity and tolerations", key)
 	}
 	if len(pods) > 0 {
-		p.noteChange(t, w, replicas)
+		p.noteChange(t, w, replicas, stated)
 	}
 	return p.add(t, w)
 }
 
-func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
+// noteChange takes the replicas that the workload had, and those that it has until an autoscaler acts.
+func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas, stated int) {
 	var changes []string
-	if replicas != w.Replicas && t.of.Kind != "DaemonSet" {
+	switch {
+	case t.of.Kind == "DaemonSet":
+	case stated < min(replicas, w.Replicas):
+		changes = append(changes, fmt.Sprintf("scaled from %d to %d, then to %d", replicas, stated, w.Replicas))
+	case replicas != w.Replicas:
 		changes = append(changes, fmt.Sprintf("scaled from %d to %d", replicas, w.Replicas))
 	}
 	if slices.ContainsFunc(w.Members, func(m simulate.Member) bool { return m.Outdated }) {
@@ -282,11 +292,10 @@ func (p *Plan) noteChange(t *template, w *simulate.Workload, replicas int) {
 	}
 	if len(changes) == 0 {
 		p.Unchanged = append(p.Unchanged, t.of.String())
+		return
 	}
-	if len(changes) > 0 || len(p.situation.Manifest.Workloads) == 1 {
-		p.situation.Note("%s exists and is %s, as by %s; --replicas N asks about N more pods",
-			t.of, cmp.Or(strings.Join(changes, " and "), "unchanged"), cmp.Or(t.of.AppliedBy, "kubectl apply"))
-	}
+	p.situation.Note("%s exists and is %s, as by %s; --replicas N asks about N more pods",
+		t.of, strings.Join(changes, " and "), cmp.Or(t.of.AppliedBy, "kubectl apply"))
 }
 
 // applyRole adds the pods that one role of a custom workload lacks.
