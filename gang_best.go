@@ -24,7 +24,8 @@ import (
 //     large enough for all pods that it covers, and no spent one needs violating.
 //
 // With tenants it is exact in clusters of up to 14 running pods, unless a dozen constrained members
-// use up its steps, and mostly for a gang of one. A plan for all members without victims always is.
+// use up its steps, or more than five optional ones decide whether a nominee yields. It mostly is for a
+// gang of one. A plan for all members without victims always is.
 //
 // It finds the least priority up to which evictions make room for enough members,
 // then, for each node and number of members, the cheapest set of victims up to

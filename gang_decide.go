@@ -143,7 +143,7 @@ func (q *gangQuery) decide(planner Planner) (*GangResult, error) {
 	case err != nil:
 		return nil, err
 	case !p.starts():
-		return q.askForMinimum(p, planner)
+		return q.askForParts(p, planner)
 	case len(p.victims) == 0: // some members fit, and evictions would place no more
 		p, err = q.preferredAsIs(p)
 	default:

@@ -19,8 +19,8 @@ import (
 //   - In a cluster with queues or elastic groups no victim can be spared, and the violations are
 //     counted exactly. Where PDBs are respected there are none.
 //   - With queues, the nominations that it clears are those that yield, and free all the quota
-//     that it needs. A plan for only the gang's minimum may also take the place of nominees
-//     that would yield to a gang of just those members.
+//     that it needs. A plan for only some members may also take the place of nominees that
+//     would yield to a gang of just those members.
 //   - If the result is Exact, the gang may preempt and at most s.Most pods may be evicted, no
 //     plan is better, and there is none if it is unhelpful. That tries every set of victims and
 //     every placement. Plans rank as between tenants, with exact violations and
@@ -32,15 +32,25 @@ func CheckGang(c *preemption.Cluster, r *preemption.GangResult, s Settings) erro
 		return nil
 	}
 	err := checkGang(c, r, s)
-	if minimum := asMinimum(r); err != nil && minimum != nil && checkGang(c, minimum, s) == nil {
-		return nil
+	if part := asPart(r); err != nil && part != nil && checkGang(c, part, s) == nil {
+		if !r.Exact {
+			return nil
+		}
+		// Only a gang that has no plan as a whole is answered with the best plan of a part.
+		refusal := preemption.GangResult{Gang: r.Gang, Outcome: preemption.OutcomeUnhelpful, Exact: true}
+		for _, m := range r.Gang.Members {
+			refusal.Assignments = append(refusal.Assignments, preemption.Assignment{Pod: m})
+		}
+		if checkGang(c, &refusal, s) == nil {
+			return nil
+		}
 	}
 	return err
 }
 
-// asMinimum returns a plan that places only the gang's minimum as the plan of a gang without the other members. It
+// asPart returns a plan that places enough members, but not all, as the plan of a gang without the others. It
 // returns nil for any other result.
-func asMinimum(r *preemption.GangResult) *preemption.GangResult {
+func asPart(r *preemption.GangResult) *preemption.GangResult {
 	gang, result := *r.Gang, *r
 	gang.Members, gang.MinCount, result.Gang, result.Assignments = nil, 0, &gang, nil
 	for _, a := range r.Assignments {
@@ -52,7 +62,7 @@ func asMinimum(r *preemption.GangResult) *preemption.GangResult {
 		return slices.Contains(r.Gang.Members, p)
 	})
 	hasRequired := len(gang.Members) >= gang.Required && slices.Equal(gang.Members[:gang.Required], r.Gang.Members[:gang.Required])
-	if r.Exact || r.Gang.MinCount == 0 || len(gang.Members) != max(r.Gang.MinCount, gang.Required) || !hasRequired {
+	if r.Gang.MinCount == 0 || len(gang.Members) < r.Gang.MinCount || len(gang.Members) == len(r.Gang.Members) || !hasRequired {
 		return nil
 	}
 	return &result

@@ -117,3 +117,18 @@ func TestOptionalMemberDoesNotCostAGangItsGuarantee(t *testing.T) {
 		}
 	}
 }
+
+// Two of the workers are within the guarantee. With few optional members, the plan for both is found and proved.
+func TestLargestPartOfAGangTakesTheNomineesPlace(t *testing.T) {
+	s := state{
+		Nodes: machines("a1"), Queues: list(queue("ads", gpus(4)), queue("lab", gpus(4))),
+		Pods: list(evicted(pod("leaving", "lab", "a1", 0, gpus(1))), nominee("borrower", "lab", "a1", 5, gpus(8))),
+	}
+	for members, nodes := range map[int]string{3: "a1 a1 -", 5: "a1 a1 - - -", 6: "a1 - - - - -"} {
+		g := gang("job", 0, pods(members, "job", "ads", "", 0, gpus(2))...)
+		g.MinCount = 1
+		r := askGang(t, byDefault, cluster(t, s), g, preemption.BestPlacement{})
+		want(t, "nodes", nodesOf(r.Assignments), nodes)
+		want(t, "exact", r.Exact, members <= 5)
+	}
+}

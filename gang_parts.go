@@ -1,0 +1,120 @@
+package preemption
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// Whether a nominee yields to a gang depends on what all its members request together. So an optional member beyond
+// the guarantee could cost the others their claim against a borrowing nominee. A gang that is refused therefore asks
+// again with only some of its members, which are called a part here.
+
+// mostOptionalForAllParts bounds the parts, each of which takes a decision: five optional members give 31. A gang
+// with more of them asks only for its smallest minimum.
+const mostOptionalForAllParts = 5
+
+// askForParts returns the best plan of a part to which more nominees yield than to the whole gang. If there is none,
+// it returns the refusal of the whole gang.
+func (q *gangQuery) askForParts(refusal *gangPlan, planner Planner) (*GangResult, error) {
+	g, c := q.gang, q.cluster
+	if g.minCount() == len(g.Members) || len(c.queues.list) == 0 || len(c.nominations) == 0 {
+		return q.unhelpful(refusal)
+	}
+	parts, proved, err := q.partsToAsk()
+	if err != nil {
+		return nil, err
+	}
+	var best *GangResult
+	for _, part := range parts {
+		if best != nil && len(part.Members) < len(best.Assignments) {
+			break
+		}
+		ofPart, err := q.newGangQuery(q.ctx, c, part)
+		if err != nil {
+			return nil, err
+		}
+		r, err := ofPart.decide(planner)
+		if err != nil {
+			return nil, err
+		}
+		proved = proved && r.Exact
+		if (r.Outcome == OutcomeFits || r.Outcome == OutcomePreempt) && (best == nil || q.cheaper(r, best)) {
+			best = r
+		}
+	}
+	if best == nil {
+		q.cutShort, refusal.exact = q.cutShort || !proved, refusal.exact && proved
+		return q.unhelpful(refusal)
+	}
+	best.Exact = refusal.exact && proved
+	return q.asWholeGang(best), nil
+}
+
+func (q *gangQuery) cheaper(a, b *GangResult) bool {
+	cost := func(r *GangResult) score.Plan {
+		return q.costOf(&gangPlan{victims: r.Victims, violations: r.Violations})
+	}
+	return cost(a).Compare(cost(b)) < 0
+}
+
+// partsToAsk returns the parts to which more nominees yield, the largest first, and whether these are surely all.
+func (q *gangQuery) partsToAsk() (parts []*Gang, all bool, err error) {
+	g := q.gang
+	add := func(members []int) error {
+		if part := q.partOf(members); q.displacesMore(part) {
+			parts = append(parts, part)
+		}
+		return nil
+	}
+	if len(g.Members)-g.Required <= mostOptionalForAllParts {
+		for count := len(g.Members) - 1; count >= g.minCount() && err == nil; count-- {
+			err = q.eachChoice(upTo(g.Required), g.Required, count, add)
+		}
+		return parts, true, err
+	}
+	err = add(slices.Sorted(slices.Values(q.smallestOptionalFirst()[:g.minCount()])))
+	return parts, len(parts) == 0 && !q.otherMinimumMayDisplaceMore(), err
+}
+
+// otherMinimumMayDisplaceMore reports whether other optional members than the smallest may have a better claim. That
+// needs them to differ, and the required members to have such a claim with one of them.
+func (q *gangQuery) otherMinimumMayDisplaceMore() bool {
+	required := q.gang.Required
+	return !q.optionalAlike() && slices.ContainsFunc(listByFirst(q.sorted.alike), func(kind []int) bool {
+		last := kind[len(kind)-1]
+		return last >= required && q.displacesMore(q.partOf(append(upTo(required), last)))
+	})
+}
+
+// partOf returns a gang that needs all of these members.
+func (q *gangQuery) partOf(members []int) *Gang {
+	part := *q.gang
+	part.Members, part.MinCount = nil, 0
+	for _, i := range members {
+		part.Members = append(part.Members, q.gang.Members[i])
+	}
+	return &part
+}
+
+// displacesMore reports whether a nominee that holds its place against the whole gang yields to a part.
+func (q *gangQuery) displacesMore(part *Gang) bool {
+	holds := func(p *Pod) bool { return !q.tenancy().verdicts[p] && !q.sorted.isMember(p) }
+	return slices.ContainsFunc(q.newTenancy(q.ctx, q.cluster, part).yielding, holds)
+}
+
+// asWholeGang turns the result of a part into that of the gang, whose other members get no place.
+func (q *gangQuery) asWholeGang(r *GangResult) *GangResult {
+	p := q.refusal(unschedulable("with it the gang could not take the place of a nominated pod"))
+	assignments, placed := q.newResult(r.Outcome, "").Assignments, r.Assignments
+	for i := range assignments {
+		if len(placed) > 0 && placed[0].Pod == assignments[i].Pod {
+			assignments[i], p.nodes[i], placed = placed[0], placed[0].Node, placed[1:]
+		} else {
+			assignments[i].Reason = p.reasons[i]
+		}
+	}
+	r.Gang, r.Assignments = q.gang, assignments
+	r.ClearNominations = append(slices.DeleteFunc(r.ClearNominations, q.sorted.isMember), q.leftOut(p)...)
+	return r
+}
