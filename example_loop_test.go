@@ -48,8 +48,10 @@ func chooseVictims(cluster *preemption.Cluster, pod *preemption.Pod, pdbs preemp
 
 // waitsOn reports whether the pod is nominated to the node, and its victims there are still terminating.
 func waitsOn(cluster *preemption.Cluster, pod *preemption.Pod, node *preemption.Node) bool {
-	nominated := pod.NominatedNode == node.Name ||
-		slices.Contains(cluster.NominatedTo(node.Name), cluster.Pod(pod.Namespace, pod.Name))
+	nominated := pod.NominatedNode == node.Name
+	if known := cluster.Pod(pod.Namespace, pod.Name); known != nil && known.UID == pod.UID {
+		nominated = slices.Contains(cluster.NominatedTo(node.Name), known) // Commit may have changed it
+	}
 	return nominated && slices.ContainsFunc(cluster.PodsOn(node), func(p *preemption.Pod) bool {
 		victim := cluster.Release().PodVictim(p, node, cluster.Groups())
 		return p.Termination == preemption.TerminatingByPreemption && victim.Priority < pod.Priority

@@ -3,6 +3,7 @@ package preemption_test
 import (
 	"flag"
 	"log"
+	"math"
 	"slices"
 	"testing"
 
@@ -104,6 +105,18 @@ func drawWithCustomGroups(t *rapid.T) naive.Case {
 		}
 	}
 	return c
+}
+
+// commitHigherPod lets a pod of the highest priority preempt, which may clear the preemptor's nomination.
+func commitHigherPod(t *rapid.T, cluster *preemption.Cluster, preemptor *preemption.Pod) {
+	higher := &preemption.Pod{Namespace: "team", Name: "higher", UID: "higher", Priority: math.MaxInt32, Requests: preemptor.Requests}
+	result, err := new(preemption.Evaluator).Preempt(t.Context(), cluster, higher)
+	if err == nil {
+		err = cluster.Commit(result)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 func newCluster(t *rapid.T, state preemption.ClusterState) *preemption.Cluster {

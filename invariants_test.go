@@ -150,6 +150,9 @@ func TestInvariantLoopGivesTheAnswerOfPreempt(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c, policy := drawWithCustomGroups(t), draw.Pick(t, "policy", everyPolicy...)
 		cluster := newCluster(t, c.ClusterState)
+		if draw.OneIn(t, 3, "a higher pod comes first") {
+			commitHigherPod(t, cluster, c.Preemptor)
+		}
 		result, err := (&preemption.Evaluator{Budgets: policy}).Preempt(t.Context(), cluster, c.Preemptor)
 		if err != nil {
 			t.Fatal(err)

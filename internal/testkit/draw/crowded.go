@@ -30,6 +30,9 @@ func Crowded(t *rapid.T) naive.Case {
 			add(preemption.Pod{NominatedNode: name})
 		}
 	}
+	if OneIn(t, 2, "the preemptor is nominated") {
+		c.Preemptor.NominatedNode, c.Pods = Pick(t, "its node", c.Nodes...).Name, append(c.Pods, c.Preemptor)
+	}
 	for _, name := range []string{"g0", "g1"} {
 		c.PodGroups = append(c.PodGroups, &preemption.PodGroup{Namespace: "team", Name: name, Priority: 1, DisruptionMode: preemption.DisruptAll})
 	}
