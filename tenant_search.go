@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -128,12 +129,20 @@ func (s *nodeSearch) refusal() (Status, error) {
 	}
 	status := Status{Code: Unschedulable, Filter: asIs.Filter, Reasons: slices.Clone(asIs.Reasons)}
 	breaches := s.Obstacles
+	var stuck *Pod
 	if len(status.Reasons) > 0 {
 		for ref, priority := range t.cluster.engine.table.Ranks(s.node, 0) {
-			if b, p := t.protection(ref, priority); b.Found() && !breaches[b.Rule].Found() && s.inTheWay(p) {
+			switch b, p := t.protection(ref, priority); {
+			case !b.Found() || !s.inTheWay(p):
+			case p.Termination != NotTerminating: // only Eligible refuses such a pod
+				stuck = cmp.Or(stuck, p)
+			case !breaches[b.Rule].Found():
 				breaches[b.Rule] = b
 			}
 		}
+	}
+	if stuck != nil {
+		status.Reasons = append(status.Reasons, "A pod of "+queueName(stuck.Queue)+" is stuck in termination")
 	}
 	for _, b := range breaches {
 		if !b.Found() {

@@ -3,6 +3,7 @@ package combinations
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -153,4 +154,16 @@ func TestSmallPodLeavesTheClearedNodeAlone(t *testing.T) {
 	moved.AwaitedOn = list("a1")
 	c := cluster(t, state{Nodes: machines("a1", "a2"), Pods: list(moved, nominee("job", "", "a1", 0, gpus(8)))})
 	want(t, "its node", placeEveryWay(t, byDefault, c, pod("small", "", "", 5, gpus(1))), "a2")
+}
+
+func TestRefusalBetweenTenantsNamesTheStuckPod(t *testing.T) {
+	s := jobWithAStuckPod("lab")
+	s.Nodes, s.Pods, s.Queues = s.Nodes[2:], s.Pods[2:], list(queue("ads", gpus(8)), queue("lab", nil))
+	x, err := sparingStuck.Examine(t.Context(), cluster(t, s), pod("urgent", "ads", "", 100, gpus(8)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := x.Explain(); !strings.Contains(text, "A pod of queue lab is stuck") || strings.Contains(text, "Priority rule") {
+		t.Errorf("the explanation should blame the stuck pod and no priority:\n%s", text)
+	}
 }
