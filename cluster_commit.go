@@ -36,8 +36,8 @@ import (
 // PDBs must still allow the evictions. If not, the error is [ErrStale] and names the first thing that no longer
 // matches, and nothing has changed. Whether the decision would be made again is not asked.
 //
-// A result that the library has not made may lack a preemptor, a node or a victim's
-// nodes, which is an error too.
+// If you make a result yourself, set its Nomination, because Commit does not read Outcome. It is an
+// error if the nomination lacks its preemptor or node, or if a victim lacks its nodes.
 //
 // The cost is that of updating each victim, and each budget over one.
 func (c *Cluster) Commit(r *Result) error {

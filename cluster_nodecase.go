@@ -11,6 +11,7 @@ import (
 // Policies such as BudgetPolicy and Eligible are yours to set. The example "Loop" shows the whole loop.
 //
 // filters is what [Filter.Prepare] returned for this preemptor and this cluster. Nil accepts every node.
+// Prepare again for each preemptor: another pod's filters would select victims for that pod, without an error.
 //
 // The case is yours: changing its lists or its victims changes nothing in the cluster. The pods, nodes and
 // PDBs in them are still the objects that you gave to the cluster, and must not be modified.

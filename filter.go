@@ -47,7 +47,8 @@ type DryRun interface {
 }
 
 // NewDryRun makes a [DryRun] of three functions, for a scheduler that has its own nodes and filters. add and
-// remove change your copy of one node, and fits runs your filters on it.
+// remove change your copy of one node, and fits runs your filters on it. A selection leaves its victims
+// removed, so give each one a fresh copy: on a used one the preemptor fits without any victims.
 //
 // If you use atomic groups, add and remove are also called for a group's pods on other nodes. The argument
 // on tells these apart. If one of the functions is nil, calling it is an error that names it.

@@ -16,8 +16,8 @@ import "slices"
 // turn; the other fields still describe the whole decision.
 //
 // A PDB may never allow more, so waits says whether a pod still waits for a PDB that covers it. Let
-// that end at a deadline. A nil waits always does. The awaited PDBs are the cluster's, each once. The
-// cost is that of counting the victims' violations.
+// that end at a deadline. If waits is nil, every pod waits for every PDB. The awaited PDBs are the
+// cluster's, each once. The cost is that of counting the victims' violations.
 func (c *Cluster) InTurn(r *Result, waits func(*Pod, *PodDisruptionBudget) bool) (turn *Result, awaited []*PodDisruptionBudget) {
 	running := withoutTerminating(r.Victims)
 	cover := c.coverage(running)

@@ -90,7 +90,7 @@ func turns(steps []preemption.Step) string {
 func fate(step preemption.Step) string {
 	guarded := len(step.Budgets) > 0
 	if step.Spared() && guarded {
-		return "stays: the PDB gives it an early turn"
+		return "stays: tried early, as evicting it violates the PDB"
 	}
 	if step.Spared() {
 		return "stays"
