@@ -171,7 +171,8 @@ func (p *problem) mayEvict(i int, gone uint) bool {
 	x := p.pods[i]
 	lower, bare := x.priority < 2, len(p.governed(x.holds)) == 0
 	if x.queue == p.home {
-		stays := !bare && !p.borrows(p.home, x.holds, 0, false) && p.borrows(p.home, p.request, p.own(), true)
+		unprotected := len(p.governed(p.request)) == 0 || p.borrows(p.home, p.request, p.own(), true)
+		stays := !bare && !p.borrows(p.home, x.holds, 0, false) && unprotected
 		return lower && (p.anyClaim || !stays)
 	}
 	ours := p.side(p.home, x.queue)
