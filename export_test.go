@@ -195,7 +195,11 @@ func PreemptSlow(e *Evaluator, c *Cluster, preemptor *Pod) (*Result, error) {
 	if err := e.validate(c, preemptor); err != nil {
 		return nil, err
 	}
-	return e.preemptSlow(context.Background(), c, preemptor)
+	r, err := e.preemptSlow(context.Background(), c, preemptor)
+	if err != nil {
+		return nil, err
+	}
+	return r, e.sign(context.Background(), c, r)
 }
 
 // BenchCluster is a cluster that benchmarks run on, BenchGang a gang of theirs.
