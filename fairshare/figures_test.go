@@ -42,7 +42,7 @@ func TestFiguresOfOtherSchedulers(t *testing.T) {
 		"kai agrees": 46, "kai oversubscribed": 10, "kai priority": 2,
 	}
 	if !maps.Equal(counts, documented) {
-		t.Errorf("counted %v; docs/fairshare.md says %v", counts, documented)
+		t.Errorf("counted %v; testdata/README.md says %v", counts, documented)
 	}
 }
 
