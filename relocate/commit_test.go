@@ -212,7 +212,7 @@ func TestCommitRefusesDeletedJob(t *testing.T) {
 	}
 }
 
-// These are the steps of "Giving a plan up" in docs/relocation.md.
+// These are the steps of "Giving a plan up" in the package comment.
 func TestPlanCanBeGivenUp(t *testing.T) {
 	q := twoHalves().question(t)
 	plan, c := q.plan(t), q.cluster
