@@ -3,7 +3,7 @@ package preemption
 // A MonotoneFilter is a [Prepared] that can promise that adding pods to a node never turns a refusal into a
 // fit. A filter that counts resources can. One that needs a certain pod nearby cannot.
 //
-// Without the promise decisions are slower, but still right. A false promise gives wrong answers. Assert the
+// Without the promise decisions are slower, but still right. A false promise may give other victims. Assert the
 // interface, because a misspelt method is ignored:
 //
 //	var _ preemption.MonotoneFilter = myPrepared{}
