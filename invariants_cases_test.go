@@ -3,7 +3,6 @@ package preemption_test
 import (
 	"flag"
 	"log"
-	"math"
 	"slices"
 	"testing"
 
@@ -64,20 +63,11 @@ func checkSelections(t *testing.T, check func(*rapid.T, selection), policies ...
 			}
 		}
 		cluster := newCluster(t, s.ClusterState)
-		filters, err := preemption.All(preemption.DefaultFilters()...).Prepare(s.Preemptor, cluster)
-		if err != nil {
-			t.Fatal(err)
-		}
+		searches := draw.OneIn(t, 2, "Monotone")
 		for _, node := range cluster.Nodes() {
-			c, err := cluster.NodeCase(s.Preemptor, node, filters)
-			if err != nil {
-				t.Fatal(err)
-			}
-			c.BudgetPolicy, c.Eligible = policy, s.eligible
-			selected, err := preemption.SelectVictimsOnNode(c)
-			if err != nil {
-				t.Fatal(err)
-			}
+			c := caseOn(t, cluster, s.Preemptor, node)
+			c.BudgetPolicy, c.Eligible, c.Monotone = policy, s.eligible, searches
+			selected := selectOn(t, c)
 			if selected.Status.Fits() {
 				s.node, s.victims = node, selected.Victims
 				evictions += len(s.victims)
@@ -107,13 +97,8 @@ func drawWithCustomGroups(t *rapid.T) naive.Case {
 	return c
 }
 
-// commitHigherPod lets a pod of the highest priority preempt, which may clear the preemptor's nomination.
-func commitHigherPod(t *rapid.T, cluster *preemption.Cluster, preemptor *preemption.Pod) {
-	higher := &preemption.Pod{Namespace: "team", Name: "higher", UID: "higher", Priority: math.MaxInt32, Requests: preemptor.Requests}
-	result, err := new(preemption.Evaluator).Preempt(t.Context(), cluster, higher)
-	if err == nil {
-		err = cluster.Commit(result)
-	}
+func must(t *rapid.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,10 +106,76 @@ func commitHigherPod(t *rapid.T, cluster *preemption.Cluster, preemptor *preempt
 
 func newCluster(t *rapid.T, state preemption.ClusterState) *preemption.Cluster {
 	c, err := preemption.NewCluster(state)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return c
+}
+
+func caseOn(t *rapid.T, cluster *preemption.Cluster, pod *preemption.Pod, node *preemption.Node) preemption.NodeCase {
+	filters, err := preemption.All(preemption.DefaultFilters()...).Prepare(pod, cluster)
+	must(t, err)
+	c, err := cluster.NodeCase(pod, node, filters)
+	must(t, err)
+	return c
+}
+
+func selectOn(t *rapid.T, c preemption.NodeCase) preemption.Selection {
+	s, err := preemption.SelectVictimsOnNode(c)
+	must(t, err)
+	return s
+}
+
+// rivalOf returns a pod that needs the same room as another.
+func rivalOf(p *preemption.Pod, name string, priority int32) *preemption.Pod {
+	return &preemption.Pod{Namespace: "team", Name: name, UID: name, Priority: priority, Requests: p.Requests}
+}
+
+// An effect is what a decision tells its caller to do, and the cluster after its commit.
+type effect struct {
+	Outcome    preemption.Outcome
+	Nomination preemption.Nomination
+	Node       *preemption.Node
+	Victims    []*preemption.Victim
+	Violations int
+	Delete     []*preemption.Pod
+	Pods       map[string][]*preemption.Pod // by node: the bound pods, then the nominated ones
+	PDBs       []*preemption.PodDisruptionBudget
+}
+
+func effectOf(r *preemption.Result, after *preemption.Cluster) effect {
+	e := effect{
+		Outcome: r.Outcome, Nomination: r.Nomination, Victims: r.Victims, Violations: r.Violations,
+		Delete: append([]*preemption.Pod(nil), r.Delete...), Pods: map[string][]*preemption.Pod{}, PDBs: after.DisruptionBudgets(),
+	}
+	if r.Outcome != preemption.OutcomeFits { // among feasible nodes the loop names the first, and Preempt the best
+		e.Node = r.Node
+	}
+	for _, n := range after.Nodes() {
+		e.Pods[n.Name] = slices.Concat(after.PodsOn(n), after.NominatedTo(n.Name))
+	}
+	return e
+}
+
+func bind(t *rapid.T, p *preemption.Pod, n *preemption.Node, clusters ...*preemption.Cluster) {
+	bound := p.Clone()
+	bound.NodeName, bound.NominatedNode = n.Name, ""
+	for _, c := range clusters {
+		if c.Pod(p.Namespace, p.Name) != nil {
+			must(t, c.RemovePod(p.Namespace, p.Name))
+		}
+		must(t, c.AddPod(bound))
+	}
+}
+
+func removeTerminatingPods(t *rapid.T, clusters ...*preemption.Cluster) {
+	for _, c := range clusters {
+		for _, n := range c.Nodes() {
+			for _, p := range slices.Clone(c.PodsOn(n)) {
+				if p.Termination != preemption.NotTerminating {
+					must(t, c.RemovePod(p.Namespace, p.Name))
+				}
+			}
+		}
+	}
 }
 
 func podsOf(victims []*preemption.Victim) []*preemption.Pod {
