@@ -3,6 +3,7 @@ package api_test
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -119,7 +120,7 @@ func TestNodeCaseRefusesWhatItCannotAnswer(t *testing.T) {
 	wantErrorWith(t, err, "tenants", "Preempt")
 	s.Queues, s.PodGroups[0].MinCount = nil, 1
 	_, err = fixture.NewCluster(t, s).NodeCase(urgent, c.Node("a"), nil)
-	wantErrorWith(t, err, "elastic", "Preempt")
+	wantErrorWith(t, err, "/pair is elastic", "Preempt", "MinCount to 0")
 }
 
 func TestFaultyCaseIsAnErrorThatNamesTheFault(t *testing.T) {
@@ -229,6 +230,62 @@ func TestNodeCaseGivesANomineeThePriorityOfItsCustomGroup(t *testing.T) {
 		selected, err := preemption.SelectVictimsOnNode(caseOfNodeA(t, fixture.NewCluster(t, s), urgent))
 		if got := fmt.Sprint(selected.Victims); got != want || err != nil {
 			t.Errorf("with a group priority of %d the victims are %s, and the error %v; want %s", groupPriority, got, err, want)
+		}
+	}
+}
+
+// spannedCluster has one atomic group of priority 20 with a pod on every node, under a PDB that allows nothing.
+// Each node also has a pod of priority 1, and is full.
+func spannedCluster(t testing.TB, nodes int) *preemption.Cluster {
+	labels, one := map[string]string{"app": "all"}, preemption.Resources{preemption.CPU: 1}
+	s := preemption.ClusterState{
+		PodGroups:         []*preemption.PodGroup{{Name: "all", DisruptionMode: preemption.DisruptAll}},
+		DisruptionBudgets: []*preemption.PodDisruptionBudget{{Name: "all", Selector: &preemption.Selector{MatchLabels: labels}}},
+	}
+	for i := range nodes {
+		node := string(rune('a' + i))
+		s.Nodes = append(s.Nodes, &preemption.Node{Name: node, Allocatable: preemption.Resources{preemption.CPU: 2, preemption.PodCount: 9}})
+		s.Pods = append(s.Pods,
+			&preemption.Pod{Name: fmt.Sprint("all-", i), NodeName: node, Priority: 20, Requests: one, Group: "all", Labels: labels},
+			&preemption.Pod{Name: fmt.Sprint("low-", i), NodeName: node, Priority: 1, Requests: one})
+	}
+	return fixture.NewCluster(t, s)
+}
+
+// The bytes that a node allocates stand for its work: copying or validating the group takes memory for each pod.
+func TestProtectedGroupCostsTheSameOnEveryNodeWhateverItsSize(t *testing.T) {
+	urgent := &preemption.Pod{Name: "urgent", Priority: 10, Requests: preemption.Resources{preemption.CPU: 1}}
+	bytesForANode := func(nodes int) uint64 {
+		c := spannedCluster(t, nodes)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		for range 1000 {
+			if s, err := preemption.SelectVictimsOnNode(caseOfNodeA(t, c, urgent)); err != nil || fmt.Sprint(s.Victims) != "[/low-0]" {
+				t.Fatalf("the victims are %v, with error %v", s.Victims, err)
+			}
+		}
+		runtime.ReadMemStats(&after)
+		return (after.TotalAlloc - before.TotalAlloc) / 1000
+	}
+	if small, large := bytesForANode(200), bytesForANode(5000); large > 2*small {
+		t.Errorf("a node takes %d bytes beside a group of 200 pods, and %d beside one of 5,000", small, large)
+	}
+}
+
+func TestAnyPriorityReachesALargeProtectedGroup(t *testing.T) {
+	urgent := &preemption.Pod{Name: "urgent", Priority: 10, Requests: preemption.Resources{preemption.CPU: 2}}
+	c := spannedCluster(t, 500)
+	for policy, want := range map[preemption.BudgetPolicy]string{
+		preemption.BudgetsAsUpstream: "Success: 501 pods, 500 violations",
+		preemption.BudgetsRespected:  "Unschedulable: 0 pods, 0 violations",
+	} {
+		nodeCase := caseOfNodeA(t, c, urgent)
+		nodeCase.AnyPriority, nodeCase.BudgetPolicy = true, policy
+		nodeCase.Eligible = func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool { return true }
+		s, err := preemption.SelectVictimsOnNode(nodeCase)
+		pods := (&preemption.Candidate{Victims: s.Victims}).Pods()
+		if got := fmt.Sprintf("%s: %d pods, %d violations", s.Status.Code, len(pods), s.Violations); got != want || err != nil {
+			t.Errorf("with policy %v: %s and error %v, want %s", policy, got, err, want)
 		}
 	}
 }
