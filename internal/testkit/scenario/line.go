@@ -243,13 +243,16 @@ func choice[T any](f *fields, key string, options map[string]T, want string) T {
 	return v
 }
 
-// rest takes all that is left, each key=value.
+// rest takes all that is left as labels, each KEY=VALUE or label=KEY=VALUE.
 func (f *fields) rest() []arg {
 	rest := f.args
 	f.args = nil
-	for _, a := range rest {
-		if a.key == "" {
+	for i, a := range rest {
+		switch a.key {
+		case "":
 			f.fail("%s: %q is not expected here: remove it, or write key=value", f.line.verb, a.value)
+		case "label":
+			rest[i].key, rest[i].value, _ = strings.Cut(a.value, "=")
 		}
 	}
 	return rest

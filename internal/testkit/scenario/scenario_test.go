@@ -186,6 +186,21 @@ func TestAnswersThatDiffer(t *testing.T) {
 	}
 }
 
+// label=KEY=VALUE means KEY=VALUE wherever a label can stand.
+func TestLabelPrefix(t *testing.T) {
+	const cluster = "cluster\nnode n1 cpu=2 zone=x\npod a on=n1 prio=1 cpu=1 app=web\npod b on=n1 prio=2 cpu=1\n"
+	for _, c := range []struct{ text, want string }{
+		{"pdb web allowed=0 label=app=web\n----\n\npreempt h prio=9 cpu=1\n----\n", "preempt n1: b"},
+		{"----\n\nevaluator\nspare label=app=web\n----\n\npreempt h prio=9 cpu=1\n----\n", "preempt n1: b"},
+		{"----\n\npreempt h prio=9 anti-affinity=(topology=zone label=app=web)\n----\n", "preempt n1: a"},
+	} {
+		outputs := run(t, cluster+c.text)
+		if got, _, _ := strings.Cut(outputs[len(outputs)-1], "\n"); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.text, got, c.want)
+		}
+	}
+}
+
 // FuzzScenario: whatever the text, the reader and what it runs do not panic, and a
 // file that was written reads as itself.
 func FuzzScenario(f *testing.F) {
