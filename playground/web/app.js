@@ -25,6 +25,7 @@ function change(edit) {
 }
 
 function load(next) {
+  document.body.classList.remove("damaged");
   situation = next;
   situation.nodes = situation.nodes || [];
   situation.pods = situation.pods || [];
@@ -84,6 +85,7 @@ function decide() {
 
 // keep writes the situation into the address.
 function keep() {
+  if (document.body.classList.contains("damaged")) return; // the address stays, to be mended
   attempt(() => history.replaceState(null, "", "#" + ask("link", situation)));
 }
 
@@ -324,18 +326,25 @@ function wire() {
     load(got.situation);
     $("notes").replaceChildren(...(got.notes || []).map((n) => make("li", {}, n)));
   });
+  $("skip").addEventListener("click", (event) => {
+    event.preventDefault(); // the address holds the situation
+    $("answer").focus();
+  });
   addEventListener("hashchange", open);
 }
 
-// open shows the situation of the address, or the first preset.
+// open shows the situation of the address, or the first preset. For a damaged link it shows the
+// error and no decision, which could be taken for that of the link.
 function open() {
   const link = location.hash.slice(1);
-  let error = null;
-  if (link) {
-    try { load(ask("open", link)); return; } catch (e) { error = e; }
+  try {
+    load(link ? ask("open", link) : structuredClone(presets[0]));
+  } catch (error) {
+    stop();
+    document.body.classList.add("damaged");
+    $("preset").value = "";
+    fail(new Error(`${error.message}. Check that the whole address was copied, or choose a situation.`));
   }
-  load(structuredClone(presets[0]));
-  if (error) fail(error);
 }
 
 addEventListener("preemption-ready", () => {

@@ -112,7 +112,7 @@ function drawPod(bar, { pod, state }, n, pixels, entry, { resource, palette }) {
   set(bar, {
     title: words, "aria-label": words, "aria-pressed": String(pod.name === selected), tabindex: pod.name === entry ? "0" : "-1",
     class: `pod ${state.join(" ")}${budgets.length ? " budget" : ""}${colour > 4 ? " light" : ""}`,
-    style: `height:${(share * 100).toFixed(2)}%;background-color:${scale[colour]}`,
+    style: `height:${(share * 100).toFixed(2)}%;--colour:${scale[colour]}`,
     text: share * pixels < 11 ? "" : `${pod.name} · ${pod.priority}`, // no room for a line of text
   });
 }

@@ -6,11 +6,17 @@ function drawAnswer() {
   $("walk").hidden = !answer;
   const others = answer && answer.waiting ? ` (${answer.waiting === 1 ? "Another pod is" : answer.waiting + " other pods are"} pending: the one of the highest priority is decided.)` : "";
   $("headline").textContent = answer ? answer.headline + others : "";
+  $("event-title").textContent = hasPolicy() ? "The event" : "What kube-scheduler says";
   $("event").textContent = answer ? answer.event || "(nothing: it fits)" : "";
   $("at").max = Math.max(0, steps() - 1);
   drawExplanation();
   drawStep();
   drawCandidates();
+}
+
+// hasPolicy reports whether the situation is decided by other rules than kube-scheduler's.
+function hasPolicy() {
+  return situation.victims === "best" || ["exact", "respected"].includes(situation.budgetPolicy) || Boolean(situation.gang && situation.gang.best);
 }
 
 function steps() {
@@ -21,7 +27,7 @@ function drawExplanation() {
   $("explain").textContent = answer && $("explain-part").open ? attempt(() => ask("explain")) : "";
 }
 
-const columns = [["node", "Node"], ["violations", "Violations"], ["top", "Top priority"], ["sum", "Priority sum"], ["pods", "Pods"], ["start", "Start"], ["victims", "Victims"]];
+const columns = [["node", "Node"], ["victims", "Victims"], ["violations", "Violations"], ["top", "Top priority"], ["sum", "Priority sum"], ["pods", "Pods"], ["start", "Start"]];
 const criteria = { "fewest budget violations": "violations", "lowest top victim priority": "top", "smallest priority sum": "sum", "fewest pods": "pods", "latest start": "start" };
 
 function drawCandidates() {
@@ -33,13 +39,14 @@ function drawCandidates() {
   $("candidates").replaceChildren();
   if (!rows.length) return;
   const cell = (row, key) => {
-    const mark = key === deciding && row.chosen ? "deciding" : null;
+    const mark = key === deciding ? "deciding" : null;
     if (key !== "node") return { class: mark, text: Array.isArray(row[key]) ? row[key].join(", ") : row[key] };
     return { child: make("button", { type: "button", class: "plain", title: `To the steps on ${row.node}`, onclick: () => goTo(row.node) }, row.node + (row.chosen ? " ★" : "")) };
   };
   $("candidates").append(make("h3", {}, "Nodes that can be cleared"), table(
     columns.map(([key, title]) => ({ text: title + (key === deciding ? " (decides)" : ""), class: key === deciding ? "deciding" : null })),
-    rows.map((row) => ({ class: row.chosen ? "chosen" : null, cells: columns.map(([key]) => cell(row, key)) })), "Nodes that can be cleared"));
+    rows.map((row) => ({ class: row.chosen ? "chosen" : null, cells: columns.map(([key]) => cell(row, key)) })), "Nodes that can be cleared"),
+  make("p", { class: "hint" }, "Before it compares the priority sums, kube-scheduler adds 2³¹ to each victim's priority. So a node with fewer victims usually wins there."));
 }
 
 // ---- walking

@@ -16,7 +16,7 @@ import (
 type Answer struct {
 	Outcome  string   `json:"outcome"`
 	Headline string   `json:"headline"`
-	Event    string   `json:"event,omitempty"` // kube-scheduler's text
+	Event    string   `json:"event,omitempty"` // under the situation's policy
 	Node     string   `json:"node,omitempty"`
 	Victims  []string `json:"victims,omitempty"`
 	// Violations of the chosen candidate.
@@ -45,7 +45,7 @@ type Candidate struct {
 	Chosen     bool     `json:"chosen"`
 	Violations int      `json:"violations"`
 	Top        int32    `json:"top"`
-	Sum        int64    `json:"sum"`
+	Sum        int64    `json:"sum"` // without the offset that kube-scheduler adds
 	Pods       int      `json:"pods"`
 	Start      string   `json:"start"`
 	Victims    []string `json:"victims"`
@@ -163,7 +163,7 @@ func row(k *preemption.Candidate, best *preemption.Node) Candidate {
 		if i == 0 {
 			row.Top = p.Priority
 		}
-		row.Sum += int64(p.Priority) + 1<<31
+		row.Sum += int64(p.Priority)
 		highest = max(highest, p.Priority)
 	}
 	earliest := int64(-1)
@@ -229,12 +229,16 @@ func podNames(pods []*preemption.Pod) []string {
 	return names
 }
 
+// budgetNames returns "the PDB web", or "the PDBs web, db".
 func budgetNames(budgets []*preemption.PodDisruptionBudget) string {
 	names := make([]string, len(budgets))
 	for i, b := range budgets {
 		names[i] = b.Name
 	}
-	return strings.Join(names, ", ")
+	if len(names) == 1 {
+		return "the PDB " + names[0]
+	}
+	return "the PDBs " + strings.Join(names, ", ")
 }
 
 func plural(n int, what string) string {

@@ -2,12 +2,12 @@ package situation
 
 import "fmt"
 
-// Presets are the situations that the page offers.
+// Presets are the situations that the page offers. It opens on the first.
 func Presets() []Situation {
 	return []Situation{
+		article("A budget over the batch pods: five victims, two of them violate it", 10_000, 3000, true, false),
 		article("Five full nodes: 3000m asked for, and emptying a node frees 2500m", 1000, 3000, false, false),
 		article("The same pod with priority 10000: six victims on one node", 10_000, 3000, false, false),
-		article("A budget over the batch pods: five victims, two of them violate it", 10_000, 3000, true, false),
 		article("Preemption policy Never: it waits", 10_000, 3000, false, true),
 		article("Priority 100: nothing is below it", 100, 3000, false, false),
 		greedy(), budgetRace(), gang(), thrash(), chain(),

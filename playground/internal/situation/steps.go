@@ -108,7 +108,7 @@ func (d *Decision) Step(i int) (*Step, error) {
 	case "protect":
 		v := &r.Protected[m.at]
 		s.Verdict, s.Pods = "stays", podNames(v.Victim.Pods)
-		s.Text = fmt.Sprintf("Evicting %s would violate %s, which is respected: it stays.", strings.Join(s.Pods, ", "), budgetNames(v.Budgets))
+		s.Text = fmt.Sprintf("Evicting %s would violate %s. PDBs are respected, so it stays.", strings.Join(s.Pods, ", "), budgetNames(v.Budgets))
 	case "remove":
 		s.Gone = namesOf(r.Removed)
 		s.Pods, s.Sums = s.Gone, d.sums(r.Node, s.Gone)
