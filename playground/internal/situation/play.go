@@ -52,7 +52,8 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 		w.Pending = pending
 	}
 	for i := range s.Budgets {
-		spec := simulate.Budget{PodDisruptionBudget: s.Budgets[i].budget()}
+		// The time line starts from what the PDB allows on the page, as the decision does.
+		spec := simulate.Budget{PodDisruptionBudget: s.Budgets[i].budget(), Observed: true}
 		if spec.MinAvailable, err = amountOf(s.Budgets[i].Min); err != nil {
 			return nil, err
 		}
