@@ -52,7 +52,7 @@ type NodeReport struct {
 	Steps []Step
 	// Candidate is what it takes to clear the node, nil if nothing does.
 	Candidate *Candidate
-	// Err is what failed. It is returned if no node is a candidate.
+	// Err is what failed. [Evaluator.Preempt] says when that ends the decision.
 	Err error
 	// FilterRuns counts how often the filters were run on the node.
 	FilterRuns int
