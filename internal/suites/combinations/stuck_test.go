@@ -167,3 +167,20 @@ func TestRefusalBetweenTenantsNamesTheStuckPod(t *testing.T) {
 		t.Errorf("the explanation should blame the stuck pod and no priority:\n%s", text)
 	}
 }
+
+func TestRefusalCallsAPodStuckOnlyIfItIs(t *testing.T) {
+	e := preemption.Evaluator{Eligible: preemption.EligibleIfAll(sparingStuck.Eligible, preemption.PriorityGap(50))}
+	for left, stuck := range map[time.Duration]bool{20 * time.Second: false, -time.Hour: true} {
+		c := cluster(t, state{
+			Nodes: machines("a"), Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
+			Pods: list(deleted(left, pod("old", "lab", "a", 90, gpus(8)))),
+		})
+		x, err := e.Examine(t.Context(), c, pod("train", "ads", "", 100, gpus(8)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text := x.Message(); x.Outcome != preemption.OutcomeUnhelpful || strings.Contains(text, "stuck") != stuck {
+			t.Errorf("with %v of grace left, the outcome is %s: %s", left, x.Outcome, text)
+		}
+	}
+}
