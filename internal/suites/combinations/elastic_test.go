@@ -2,6 +2,7 @@ package combinations
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -103,4 +104,20 @@ func TestYoungWorkerDoesNotKeepAnOldJobFromEnding(t *testing.T) {
 
 	// With one old pod the job has had its minimum for only a minute.
 	wantNoPlan(t, askEveryWay(t, e, withOldPods(1), large))
+}
+
+// The team may not evict the loader alone, which has a higher priority and no GPU. But it may end the loader's group.
+func TestGroupEndsForAnOptionalMember(t *testing.T) {
+	for _, minimum := range list(1, 2) {
+		trainer, loader := pod("trainer", "lab", "a", 20, size(8, 2)), pod("loader", "lab", "a", 20, resources{preemption.CPU: size(0, 90)[preemption.CPU]})
+		trainer.Start, loader.Start = noon, noon.Add(time.Minute)
+		s := state{
+			Nodes: machines("a"), Queues: list(queue("ads", gpus(8)), queue("lab", nil)),
+			PodGroups: list(group("training", minimum)), Pods: inGroup("training", trainer, loader),
+		}
+		g := gang("job", 10, pod("worker", "ads", "", 10, size(2, 2)), pod("reader", "ads", "", 10, size(0, 80)))
+		g.MinCount, g.Required = 1, 1
+		r := askGang(t, byDefault, cluster(t, s), g, preemption.BestPlacement{})
+		want(t, fmt.Sprint("the nodes with a minimum of ", minimum), nodesOf(r.Assignments), "a a")
+	}
 }
