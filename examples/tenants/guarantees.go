@@ -27,13 +27,25 @@ func (g guarantees) add(list string) error {
 			return fmt.Errorf("%q is not a team with a whole number of GPUs, such as ads=32", entry)
 		}
 		team := strings.TrimSpace(entry[:at])
-		if _, twice := g[team]; twice {
+		if _, twice := g.of(team); twice {
 			return fmt.Errorf("the team %q is named twice", team)
 		}
 		g[team] = gpus * wholeGPU
 	}
 	return nil
 }
+
+// of returns a team's guarantee. The letter case of a team does not matter, as in the file of jobs.
+func (g guarantees) of(team string) (gpus int64, named bool) {
+	for name, gpus := range g {
+		if teamKey(name) == teamKey(team) {
+			return gpus, true
+		}
+	}
+	return 0, false
+}
+
+func teamKey(team string) string { return strings.ToLower(team) }
 
 func (g guarantees) sum() (gpus int64) {
 	for _, guarantee := range g {
@@ -45,7 +57,7 @@ func (g guarantees) sum() (gpus int64) {
 // applyTo replaces all guarantees of a workload, so a team that is not named gets none.
 func (g guarantees) applyTo(w *workload) error {
 	for _, name := range slices.Sorted(maps.Keys(g)) {
-		if !slices.ContainsFunc(w.teams, func(t batchTeam) bool { return t.name == name }) {
+		if !slices.ContainsFunc(w.teams, func(t batchTeam) bool { return teamKey(t.name) == teamKey(name) }) {
 			return fmt.Errorf("-guarantees names the team %q, which has no jobs; the teams and their default guarantees are %s",
 				name, listGuarantees(w.teams))
 		}
@@ -55,7 +67,7 @@ func (g guarantees) applyTo(w *workload) error {
 			g.sum()/wholeGPU, w.capacity()/wholeGPU)
 	}
 	for i, t := range w.teams {
-		w.teams[i].guarantee = g[t.name]
+		w.teams[i].guarantee, _ = g.of(t.name)
 	}
 	return nil
 }

@@ -18,8 +18,8 @@ import (
 // The columns of a file of jobs.
 var (
 	submitColumn   = &column{headings: []string{"submit", "submit_time", "submission_time", "submit_s", "submit_seconds"}}
-	teamColumn     = &column{headings: []string{"team", "queue"}}
-	gpusColumn     = &column{headings: []string{"gpus", "gpu", "num_gpu"}}
+	teamColumn     = &column{headings: []string{"team", "queue"}, fallback: "vc"}
+	gpusColumn     = &column{headings: []string{"gpus", "gpu", "num_gpu"}, fallback: "gpu_num"}
 	durationColumn = &column{headings: []string{"duration", "seconds", "duration_s", "duration_seconds"}}
 	priorityColumn = &column{headings: []string{"priority"}, optional: true}
 
@@ -85,7 +85,7 @@ func readJobFile(file io.Reader) (*jobFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := findTable(text, jobColumns)
+	t, err := findJobTable(text)
 	if err != nil {
 		return nil, err
 	}
@@ -116,6 +116,38 @@ func readJobFile(file io.Reader) (*jobFile, error) {
 	return f, nil
 }
 
+// findJobTable finds out first what a column named queue holds. In some files it names the teams, but in the Helios
+// and Acme traces it has the seconds that each job waited.
+func findJobTable(text string) (*table, error) {
+	queueColumn := &column{headings: []string{"queue"}}
+	t, err := findTable(text, []*column{submitColumn, queueColumn}, "")
+	if err != nil || !hasMostlyNumbers(t, queueColumn) {
+		return findTable(text, jobColumns, "")
+	}
+	place := t.places[queueColumn]
+	t.skipped = "queue"
+	t.locate(jobColumns)
+	if !t.has(teamColumn) {
+		return nil, fmt.Errorf("line %d, column %d: %q has numbers, which may be waiting times and not teams; "+
+			"rename it to team if they are teams, or else add a column named team", t.headerLine, place+1, t.header[place])
+	}
+	return findTable(text, jobColumns, t.skipped)
+}
+
+// hasMostlyNumbers reads the rest of a table. It stops at a faulty row, which is reported when the jobs are read.
+func hasMostlyNumbers(t *table, c *column) bool {
+	numbers, names := 0, 0
+	for t.next() == nil {
+		switch cell := t.cell(c); {
+		case decimal.MatchString(cell) || !strings.ContainsFunc(cell, unicode.IsLetter) && cell != "":
+			numbers++
+		case cell != "":
+			names++
+		}
+	}
+	return numbers > names
+}
+
 // nameByArrival names each job after the row that it would have in a sorted file with one row of headings.
 // Names break ties between victims, so a title or the order of the rows must not change them.
 func nameByArrival(jobs []submission) {
@@ -128,9 +160,9 @@ func nameByArrival(jobs []submission) {
 func unifyTeams(jobs []submission) {
 	spellings := make(map[string]string)
 	for i, j := range jobs {
-		lower := strings.ToLower(j.team)
-		spellings[lower] = cmp.Or(spellings[lower], j.team)
-		jobs[i].team = spellings[lower]
+		key := teamKey(j.team)
+		spellings[key] = cmp.Or(spellings[key], j.team)
+		jobs[i].team = spellings[key]
 	}
 }
 

@@ -4,11 +4,16 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/binary"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf16"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/trace"
 )
 
 const (
@@ -94,6 +99,46 @@ func TestTeamsIgnoreTheLetterCase(t *testing.T) {
 	check(t, err)
 	if team := f.jobs[2].team; team != "ads" {
 		t.Errorf("the team is %q, want ads", team)
+	}
+}
+
+func TestQueueIsTheTeamOnlyIfItHasNames(t *testing.T) {
+	const helios = "job_id,user,vc,gpu_num,cpu_num,submit_time,duration,queue\n1,u1,vcA,8,32,2020-06-09 09:00:00,14400,0\n" +
+		"2,u2,vcB,4,32,2020-06-09 09:01:00,14400,7\n3,u2,vcB,0,32,2020-06-09 09:02:00,14400,\n"
+	for file, want := range map[string]string{
+		helios: "vcA 8000, vcB 4000, ",
+		strings.Replace(helios, "vc,", "team,", 1):                    "vcA 8000, vcB 4000, ",
+		"submit,vc,gpus,duration,queue\n0,vcA,1,60,ads\n":             "ads 1000, ",
+		"submit,vc,gpu_num,gpus,duration,team\n0,vcA,2,1,60,7\n":      "7 1000, ",
+		"submit;vc;gpus;duration;Queue\n0;vcA;1;60;00:00:07\n":        "vcA 1000, ",
+		strings.Replace(helios, "vc,", "type,", 1):                    `line 1, column 8: "queue" has numbers`,
+		"submit,gpus,duration,queue\n0,1,6,1.5\n0,1,6,2\n0,1,6,NaN\n": `line 1, column 4: "queue" has numbers`,
+		"submit,team,gpus,duration,queue\n0,ads,1,60,search\n":        `"queue" means the same as "team"`,
+		"submit,vc,gpus,duration,VC\n0,ads,1,60,search\n":             `"VC" means the same as "vc"`,
+	} {
+		f, err := readJobFile(strings.NewReader(file))
+		got := ""
+		if err != nil {
+			got = err.Error()
+		} else {
+			for _, j := range f.jobs {
+				got += fmt.Sprint(j.team, " ", j.gpus, ", ")
+			}
+		}
+		if got != want && (err == nil || !strings.Contains(got, want)) {
+			t.Errorf("%sis read as %s, want %s", file, got, want)
+		}
+	}
+}
+
+func TestGuaranteesIgnoreTheLetterCase(t *testing.T) {
+	node := &preemption.Node{Allocatable: preemption.Resources{trace.GPU: 8 * wholeGPU}}
+	w, g := &workload{nodes: []*preemption.Node{node}, teams: []batchTeam{{name: "ads"}, {name: "Search"}}}, guarantees{}
+	if err := errors.Join(g.add("ADS=5,search=3"), g.applyTo(w)); err != nil || listGuarantees(w.teams) != "ads=5,Search=3" {
+		t.Errorf("the guarantees are %s, with error %v", listGuarantees(w.teams), err)
+	}
+	if err := g.add("Ads=1"); err == nil || !strings.Contains(err.Error(), "named twice") {
+		t.Errorf("a second spelling gives the error %v, want one that the team is named twice", err)
 	}
 }
 

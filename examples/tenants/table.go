@@ -58,6 +58,7 @@ func fromUTF16(data []byte, order binary.ByteOrder) string {
 // A column is known by any of its headings. Messages use the first.
 type column struct {
 	headings []string
+	fallback string // a further heading, which counts only if the file has none of the others
 	optional bool
 }
 
@@ -80,6 +81,7 @@ type table struct {
 	rows       *csv.Reader
 	header     []string
 	headerLine int
+	skipped    string
 	places     map[*column]int // in the header
 	row        []string        // the current one
 }
@@ -87,8 +89,9 @@ type table struct {
 // mostTitleLines is how far down the header is looked for, not counting empty lines.
 const mostTitleLines = 100
 
-// findTable takes for the header the first line that, with some separator, has all required columns.
-func findTable(text string, columns []*column) (*table, error) {
+// findTable takes for the header the first line that, with some separator, has all required columns. The heading
+// skipped is never one of them.
+func findTable(text string, columns []*column, skipped string) (*table, error) {
 	closest := &table{headerLine: 1}
 	for number, titles := 1, 0; text != "" && titles < mostTitleLines; number++ {
 		line, rest, _ := strings.Cut(text, "\n")
@@ -100,7 +103,7 @@ func findTable(text string, columns []*column) (*table, error) {
 		for _, separator := range ",;\t|" {
 			// A title need not be valid CSV, so an error only means that this is not the header.
 			header, _ := newReader(line, separator).Read()
-			t := &table{rows: newReader(rest, separator), header: header, headerLine: number}
+			t := &table{rows: newReader(rest, separator), header: header, headerLine: number, skipped: skipped}
 			t.locate(columns)
 			if t.missing(columns) == nil {
 				return t, t.checkUnique(columns)
@@ -137,10 +140,18 @@ func exampleHeader(columns []*column) string {
 func (t *table) locate(columns []*column) {
 	t.places = make(map[*column]int)
 	for _, c := range columns {
-		if i := slices.IndexFunc(t.header, c.matches); i >= 0 {
+		i := slices.IndexFunc(t.header, func(heading string) bool { return t.isHeadingOf(c, heading) })
+		if i < 0 && c.fallback != "" {
+			i = slices.IndexFunc(t.header, func(heading string) bool { return bare(heading) == bare(c.fallback) })
+		}
+		if i >= 0 {
 			t.places[c] = i
 		}
 	}
+}
+
+func (t *table) isHeadingOf(c *column, heading string) bool {
+	return c.matches(heading) && bare(heading) != t.skipped
 }
 
 func (t *table) has(c *column) bool {
@@ -161,7 +172,7 @@ func (t *table) missing(columns []*column) *column {
 func (t *table) checkUnique(columns []*column) error {
 	for i, heading := range t.header {
 		for _, c := range columns {
-			if first := t.places[c]; c.matches(heading) && i != first {
+			if first := t.places[c]; i != first && (t.isHeadingOf(c, heading) || t.has(c) && bare(heading) == bare(t.header[first])) {
 				return fmt.Errorf("line %d, column %d: %q means the same as %q in column %d; remove or rename one",
 					t.headerLine, i+1, heading, t.header[first], first+1)
 			}
