@@ -145,7 +145,7 @@ func TestNothingToEvict(t *testing.T) {
 	addVictims := answer(func(candidates []*preemption.Candidate) []*preemption.Candidate {
 		out := make([]*preemption.Candidate, len(candidates))
 		for i, c := range candidates {
-			p := &preemption.Pod{Namespace: "ns", Name: "gpu-user"}
+			p := &preemption.Pod{Namespace: "ns", Name: "a"}
 			out[i] = &preemption.Candidate{Node: c.Node, Victims: []*preemption.Victim{preemption.NewPodVictim(p, c.Node)}}
 		}
 		return out

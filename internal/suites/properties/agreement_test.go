@@ -14,7 +14,7 @@ import (
 )
 
 // sameVictims compares victims by what callers see of them.
-var sameVictims = cmp.Options{cmpopts.EquateEmpty()}
+var sameVictims = cmp.Options{cmpopts.EquateEmpty(), cmp.AllowUnexported(preemption.Result{})}
 
 // Preempt decides what Examine decides, in every field but for how often filters
 // were run, also with a caller's filters and criteria. Where a filter fails it may
