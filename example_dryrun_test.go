@@ -53,6 +53,7 @@ func caseOf(m *machine, pending *task) preemption.NodeCase {
 	}
 	c := preemption.NodeCase{
 		Preemptor: asPod(pending), Node: &preemption.Node{Name: m.name}, DryRun: preemption.NewDryRun(add, remove, fits),
+		Monotone: true, // a further task never makes room, so a few fit tests are enough
 	}
 	for _, t := range m.tasks {
 		c.Victims = append(c.Victims, preemption.NewPodVictim(asPod(t), c.Node))
@@ -89,4 +90,37 @@ func ExampleNewDryRun() {
 	}
 
 	// Output: stop [lab/tune lab/test] on a
+}
+
+// A scheduler with its own eligibility and order. Here a team has borrowed 4 GPUs. Its tasks may be stopped whatever
+// their priority, but only until those GPUs are back, and the scheduler lists them with the most important first.
+func ExampleNewDryRun_ownEligibilityAndOrder() {
+	m := &machine{"a", 8, []*task{{"serve", 10, 4}, {"tune", 900, 2}, {"test", 900, 2}}}
+	borrowed := 4
+	for _, pending := range []*task{{"small", 100, 2}, {"large", 100, 6}} {
+		c := caseOf(m, pending)
+
+		// Eligible is asked before anything is removed, so count on a copy of the quota.
+		reclaimable, left := make(map[*task]bool), borrowed
+		for _, t := range slices.Backward(m.tasks) {
+			reclaimable[t] = left > 0
+			left -= t.gpus
+		}
+		c.Eligible = func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+			return reclaimable[v.Pods[0].Object.(*task)]
+		}
+		c.AnyPriority = true                                       // or only lower priorities could be evicted
+		c.Compare = func(_, _ *preemption.Victim) int { return 0 } // keeps the order of c.Victims
+		c.Release = preemption.Release136                          // whose PDB rules your own copy had
+
+		s, err := preemption.SelectVictimsOnNode(c)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(pending.name+":", s.Status, s.Victims)
+	}
+
+	// Output:
+	// small: Success [lab/test]
+	// large: Unschedulable: too few GPUs []
 }

@@ -14,7 +14,9 @@ import (
 // It is the cheapest kind of filter: [Evaluator.Preempt] asks it first, and only
 // about nodes that could have the requested resources. Where many preemptors ask for the
 // same, [NodeFilterBy] is cheaper still. A custom filter that has more to prepare
-// declares the same by a method; see [Prepared].
+// declares the same by a method; see [NodeOnlyFilter].
+//
+// Use it as append(DefaultFilters(), filter). By itself it would replace the built-in filters.
 func NodeFilter(name string, answer func(preemptor *Pod, node *Node) Status) Filter {
 	return nodeFilter{name: name, answer: answer}
 }

@@ -207,3 +207,20 @@ func TestUnknownDisruptionModeIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestPDBWithoutANamespaceGetsAWarning(t *testing.T) {
+	for _, test := range []struct {
+		pdb      string
+		pods     []string // their namespaces
+		warnings int
+	}{{"", []string{"shop"}, 1}, {"shop", []string{"shop"}, 0}, {"", []string{"shop", ""}, 0}, {"", nil, 0}} {
+		s := preemption.ClusterState{DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: test.pdb, Name: "web", Selector: &preemption.Selector{}}}}
+		for _, namespace := range test.pods {
+			s.Pods = append(s.Pods, &preemption.Pod{Namespace: namespace, Name: "web"})
+		}
+		got := fixture.NewCluster(t, s).Warnings()
+		if len(got) != test.warnings || len(got) > 0 && !strings.Contains(got[0].Problem, "set its Namespace") {
+			t.Errorf("a PDB in %q beside pods in %q: the warnings are %v, want %d", test.pdb, test.pods, got, test.warnings)
+		}
+	}
+}

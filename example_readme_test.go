@@ -1,0 +1,61 @@
+package preemption_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+
+	"example.com/preemption"
+)
+
+// A PDB, an atomic group and a custom filter. Each of four nodes is full with one pod. The PDB rules out node a, and
+// the filter node b. So the worker on node c is evicted, and with it the other worker of its group.
+func Example_protections() {
+	size, whole := preemption.Resources{preemption.CPU: 4000, preemption.PodCount: 110}, preemption.Resources{preemption.CPU: 4000}
+	cluster, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes: []*preemption.Node{
+			{Name: "a", Allocatable: size}, {Name: "b", Allocatable: size, Labels: map[string]string{"reserved-for": "lab"}},
+			{Name: "c", Allocatable: size}, {Name: "d", Allocatable: size},
+		},
+		Pods: []*preemption.Pod{
+			{Namespace: "shop", Name: "db", NodeName: "a", Requests: whole, Labels: map[string]string{"app": "db"}},
+			{Namespace: "lab", Name: "notebook", NodeName: "b", Requests: whole},
+			{Namespace: "shop", Name: "worker-0", NodeName: "c", Requests: whole, Priority: 100, Group: "training"},
+			{Namespace: "shop", Name: "worker-1", NodeName: "d", Requests: whole, Priority: 100, Group: "training"},
+		},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	// A PDB covers the selected pods of its own namespace. This one allows no eviction.
+	pdb := &preemption.PodDisruptionBudget{
+		Namespace: "shop", Name: "db", Allowed: 0,
+		Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "db"}},
+	}
+	// Pods of the namespace with Group: "training" are evicted all together, wherever they run.
+	group := &preemption.PodGroup{Namespace: "shop", Name: "training", DisruptionMode: preemption.DisruptAll}
+	if err := errors.Join(cluster.SetBudget(pdb), cluster.SetPodGroup(group)); err != nil {
+		log.Fatal(err)
+	}
+	reserved := preemption.NodeFilter("Reserved", func(pod *preemption.Pod, node *preemption.Node) preemption.Status {
+		if owner, ok := node.Labels["reserved-for"]; ok && owner != pod.Namespace {
+			return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were reserved"}}
+		}
+		return preemption.Status{} // a Status without a Code is a fit
+	})
+	evaluator := preemption.Evaluator{
+		Filters: append(preemption.DefaultFilters(), reserved), // by itself it would replace the built-in filters
+		Budgets: preemption.BudgetsRespected,                   // by default a PDB is violated if nothing else helps
+	}
+
+	web := &preemption.Pod{Namespace: "shop", Name: "web", Priority: 1000, Requests: whole}
+	result, err := evaluator.Preempt(context.Background(), cluster, web)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(result.Outcome, "on", result.Node, "by deleting", result.Delete)
+
+	// Output: preempt on c by deleting [shop/worker-0 shop/worker-1]
+}
