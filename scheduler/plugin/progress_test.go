@@ -69,13 +69,13 @@ func TestStoppedRoundIsResumedAfterTheShortestBackoff(t *testing.T) {
 }
 
 // halfCleared is a cluster as a new leader finds it: one of the two victims on n1 terminates. For a new
-// preemptor n2 would be the better node.
+// preemptor n2 would be the better node, since it has only one victim.
 func halfCleared() setup {
 	return setup{
 		args:  Args{Budgets: BudgetsRespected, NeverEvict: selecting("kept")},
 		nodes: []*v1.Node{node("n1", 2000), node("n2", 2000)},
 		pods: []*v1.Pod{preempted(pod("first", "n1", 10, 1000, 1)), ready(pod("web-1", "n1", 10, 1000, 2), "web"),
-			pod("other", "n2", 5, 2000, 3)},
+			pod("other", "n2", 10, 2000, 3)},
 		budgets: []*policyv1.PodDisruptionBudget{pdb("web", 1, 1)},
 	}
 }
