@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -11,24 +12,16 @@ import (
 // resume looks for the rest of a preemption that a failed eviction or a crash has cut off. Pods get
 // OutcomeWaiting as soon as one victim terminates on their nodes, even if that is not enough.
 //
-// It calls decide while the nominations are lifted, with an evaluator that keeps to the nominated nodes.
-// If that decision has pods to delete, they are the rest.
-//
-// A higher pod may have taken capacity there, and then other nodes may be cheaper. So the rest may have no
-// pod above those that are awaited. Otherwise the pods wait, and are decided on all nodes afterwards.
+// It calls decide while the nominations are lifted, with an evaluator for which terminating victims cost
+// nothing. If that decision has pods to delete, they are the rest. The victims so far have made the
+// nominated nodes cheaper, so the rest is elsewhere only if the cluster has changed, for example because a
+// higher pod has taken the room.
 func (s *scheduler) resume(c *preemption.Cluster, pods, awaited []*preemption.Pod,
 	decide func(*preemption.Evaluator) error) error {
-	nominees := nominationsOf(c, pods)
-	own := preemption.NodeFilter("Nominated", func(_ *preemption.Pod, node *preemption.Node) preemption.Status {
-		if slices.ContainsFunc(nominees, func(a preemption.Assignment) bool { return a.Node == node }) {
-			return preemption.Status{}
-		}
-		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were not nominated"}}
-	})
 	e := *s.evaluator
-	e.Filters, e.Compare = append(slices.Clone(e.Filters), own), terminatingFirst
-	e.Eligible = preemption.EligibleIfAll(e.Eligible, noneAbove(awaited))
+	e.Compare, e.Orders = terminatingFirst, append([]preemption.Order{cheapestRest, begunWith(awaited)}, e.Orders...)
 
+	nominees := nominationsOf(c, pods)
 	var errs []error
 	for _, a := range nominees {
 		errs = append(errs, c.Nominate(a.Pod, ""))
@@ -40,18 +33,35 @@ func (s *scheduler) resume(c *preemption.Cluster, pods, awaited []*preemption.Po
 	return errors.Join(errs...)
 }
 
-// noneAbove spares victims with a running pod of a higher priority than all of these.
-func noneAbove(pods []*preemption.Pod) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
-	highest := int32(math.MinInt32)
-	for _, pod := range pods {
-		highest = max(highest, pod.Priority)
+// cheapestRest compares the victims that still run, by their highest priority and then by their number.
+var cheapestRest = preemption.Order{
+	Name: "cheapest rest",
+	Compare: func(a, b *preemption.Candidate) int {
+		priorityA, podsA := restOf(a)
+		priorityB, podsB := restOf(b)
+		return cmp.Or(cmp.Compare(priorityA, priorityB), cmp.Compare(podsA, podsB))
+	},
+}
+
+func restOf(c *preemption.Candidate) (highest int32, pods int) {
+	highest = math.MinInt32
+	for _, pod := range c.Pods() {
+		if running(pod) {
+			highest, pods = max(highest, pod.Priority), pods+1
+		}
 	}
-	above := func(p *preemption.Pod) bool {
-		return p.Termination == preemption.NotTerminating && p.Priority > highest
+	return highest, pods
+}
+
+// begunWith prefers the node of the awaited pods.
+func begunWith(awaited []*preemption.Pod) preemption.Order {
+	rank := func(c *preemption.Candidate) int {
+		if slices.ContainsFunc(awaited, func(p *preemption.Pod) bool { return p.NodeName == c.Node.Name }) {
+			return 0
+		}
+		return 1
 	}
-	return func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
-		return !slices.ContainsFunc(v.Pods, above)
-	}
+	return preemption.Order{Name: "begun", Compare: func(a, b *preemption.Candidate) int { return rank(a) - rank(b) }}
 }
 
 // nominationsOf asks the cluster, because a pod's status may not show its nomination yet.
@@ -78,7 +88,6 @@ func terminatingFirst(a, b *preemption.Victim) int {
 	return 1
 }
 
-func terminating(v *preemption.Victim) bool {
-	running := func(p *preemption.Pod) bool { return p.Termination == preemption.NotTerminating }
-	return !slices.ContainsFunc(v.Pods, running)
-}
+func terminating(v *preemption.Victim) bool { return !slices.ContainsFunc(v.Pods, running) }
+
+func running(pod *preemption.Pod) bool { return pod.Termination == preemption.NotTerminating }

@@ -29,8 +29,8 @@ func TestPreemptionThatWasCutOffIsResumed(t *testing.T) {
 		alone := fixture.PodOn("", "urgent", 9, "cpu", cpus)
 		alone.Status.NominatedNodeName = "a"
 		for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
-			second, other := fixture.PodOn("a", "second", 1, "cpu", "2"), fixture.PodOn("b", "other", 0, "cpu", "4")
-			s := offline(t, first, second, other, urgent)
+			s := offline(t, first, fixture.PodOn("a", "second", 1, "cpu", "2"), urgent,
+				fixture.PodOn("b", "other-1", 1, "cpu", "2"), fixture.PodOn("b", "other-2", 1, "cpu", "2"))
 			if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != want {
 				t.Errorf("%s cpus, labels %v: victims %s, want %s", cpus, urgent.Labels, got, want)
 			}
@@ -41,20 +41,31 @@ func TestPreemptionThatWasCutOffIsResumed(t *testing.T) {
 	}
 }
 
-// A higher pod has taken the free cpu of node a, so staying there would cost the database.
-func TestResumedPreemptionEvictsNoMoreImportantPod(t *testing.T) {
-	alone := fixture.PodOn("", "urgent", 9, "cpu", "3")
-	alone.Status.NominatedNodeName = "a"
-	for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
-		first := preempted(fixture.PodOn("a", "first", 1, "cpu", "2"))
-		s := offline(t, first, fixture.PodOn("a", "db", 5, "cpu", "1"), fixture.PodOn("a", "higher", 10, "cpu", "1"),
-			fixture.PodOn("b", "other", 1, "cpu", "4"), urgent)
-		if p := s.planFor(t, "urgent"); len(p.victims) > 0 {
-			t.Errorf("labels %v: victims %v, want it to wait", urgent.Labels, p.victims)
-		}
-		s.tracker.OnDelete(first)
-		if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != "[default/other]" {
-			t.Errorf("labels %v: then victims %s, want the other node's", urgent.Labels, got)
+// One more pod has to go on either node, and only that on node b has a controller.
+func TestResumedPodStaysIfTheCostsAreEqual(t *testing.T) {
+	urgent, other := fixture.PodOn("", "urgent", 9, "cpu", "4"), fixture.PodOn("b", "other", 1, "cpu", "4")
+	urgent.Status.NominatedNodeName = "a"
+	other.OwnerReferences = []metav1.OwnerReference{{Kind: "Job", Name: "job", Controller: new(true)}}
+	s := offline(t, preempted(fixture.PodOn("a", "first", 1, "cpu", "2")), fixture.PodOn("a", "second", 1, "cpu", "2"), other, urgent)
+	if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != "[default/second]" {
+		t.Errorf("victims %s, want the rest on node a", got)
+	}
+}
+
+// A higher pod has taken the room of the first victim on node a. Node b has one pod of priority 1.
+func TestResumedPreemptionMovesToACheaperNode(t *testing.T) {
+	for name, rest := range map[string][]*v1.Pod{
+		"the rest is more important": {fixture.PodOn("a", "db", 5, "cpu", "2")},
+		"the rest is more pods":      {fixture.PodOn("a", "web-1", 1, "cpu", "1"), fixture.PodOn("a", "web-2", 1, "cpu", "1")},
+	} {
+		alone, higher := fixture.PodOn("", "urgent", 9, "cpu", "2"), fixture.PodOn("", "higher", 10, "cpu", "2")
+		alone.Status.NominatedNodeName, higher.Status.NominatedNodeName = "a", "a"
+		for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+			first, other := preempted(fixture.PodOn("a", "first", 1, "cpu", "2")), fixture.PodOn("b", "other", 1, "cpu", "4")
+			s := offline(t, append(rest, first, other, higher, urgent)...)
+			if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != "[default/other]" {
+				t.Errorf("%s, labels %v: victims %s, want the other node's", name, urgent.Labels, got)
+			}
 		}
 	}
 }
