@@ -1,5 +1,11 @@
 package main
 
+import (
+	"testing"
+
+	"example.com/preemption"
+)
+
 func Example() {
 	main()
 	// Output:
@@ -8,4 +14,21 @@ func Example() {
 	// at first: preempt on b, victims [lab/batch]
 	// while the victim terminates: waiting
 	// once it is gone: fits on b, victims []
+}
+
+// The selection fails on node a, which lists its pod twice.
+func TestFailedDryRunCostsOnlyItsNode(t *testing.T) {
+	one := preemption.Resources{gpu: 1}
+	twice, other := &preemption.Pod{Name: "twice", Requests: one}, &preemption.Pod{Name: "other", Requests: one}
+	nodes := []node{
+		{Node: &preemption.Node{Name: "a", Allocatable: one}, pods: []*preemption.Pod{twice, twice}},
+		{Node: &preemption.Node{Name: "b", Allocatable: one}, pods: []*preemption.Pod{other}},
+	}
+	pending := &preemption.Pod{Name: "pending", Priority: 1, Requests: one}
+	if _, best, err := preempt(pending, nodes, nil); err != nil || best.Node.Name != "b" {
+		t.Errorf("the candidate is %v with error %v, want node b", best, err)
+	}
+	if _, _, err := preempt(pending, nodes[:1], nil); err == nil {
+		t.Error("no node is a candidate, but the failure is not returned")
+	}
 }
