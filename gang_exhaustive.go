@@ -11,6 +11,15 @@ import (
 	"example.com/preemption/internal/score"
 )
 
+// Which legal plan is the best for a gang in a small cluster with tenants? This file finds it by
+// exhaustive search, on three levels. It enumerates the sets of members, the largest first. For
+// each of them, the branch and bound of internal/reclaim goes through the sets of victims. For each
+// of those, backtracking looks for nodes for the members, in the members' order.
+//
+// Members that the filters cannot tell apart are interchangeable, so their permutations are skipped
+// without losing a plan. The work is still exponential. If the steps run out, the best plan so far
+// is returned, and is not marked as exact.
+
 // exhaustiveSteps bounds the search through all plans for a gang in one domain. A step is a member
 // tried on a node, or an eviction tried.
 const exhaustiveSteps = 30_000_000

@@ -6,9 +6,14 @@ import (
 	"example.com/preemption/internal/score"
 )
 
-// Whether a nominee yields to a gang depends on what all its members request together. So an optional member beyond
-// the guarantee could cost the others their claim against a borrowing nominee. A gang that is refused therefore asks
-// again with only some of its members, which are called a part here.
+// Could a gang that is refused start with fewer members? Whether a nominee yields to a gang depends
+// on what all its members request together. So an optional member beyond the guarantee could cost
+// the others their claim against a borrowing nominee.
+//
+// This file enumerates the subsets of members to which more nominees yield, the largest first, and
+// makes a whole decision for each until no larger plan is possible. Any other subset faces the same
+// nominees as the whole gang, for which the planner has tried fewer members already. With many
+// optional members only one subset is tried, so a plan may be missed.
 
 // mostOptionalForAllParts bounds the parts, each of which takes a decision: five optional members give 31. A gang
 // with more of them asks only for its smallest minimum.

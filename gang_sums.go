@@ -8,11 +8,13 @@ import (
 	"example.com/preemption/internal/reclaim"
 )
 
-// A pending gang asks again and again, and mostly there is no plan for it. Sums show that in one pass over
-// the pods: with everybody gone whom it might evict, a limit is still exceeded or too few members fit.
+// Is it certain that a gang has no plan? A pending gang asks again and again, and mostly there is
+// none. This file shows that without a search, by an upper bound on the capacity. It adds up what
+// is free and what all potential victims hold. If a limit is still exceeded then, or too few
+// members fit, the gang is refused.
 //
-// Every simplification here counts more room than there is, so a refusal is a proof. Eligible, Accept, the
-// stay rule and filters that look at other pods are left out.
+// Every simplification here counts more capacity than there is, so a refusal is a proof. Eligible,
+// Accept, the stay rule and filters that look at other pods are left out.
 
 // mostKindsToCount bounds the kinds of members whose slots are counted on each node. Others count as placed.
 const mostKindsToCount = 8

@@ -5,6 +5,11 @@ import (
 	"slices"
 )
 
+// Which victims of a legal plan are not needed? This is a reprieve: each victim is put back, the
+// most important first, and stays if the pod still fits and the limits and claims are still met. An
+// elastic group that would end may lose single pods instead. The passes repeat until nothing
+// changes, so no single victim of the result can be spared. A different set may still be cheaper.
+
 // shrinkSteps bound the search for the single pods that do in place of a group's end. A reprieve
 // takes over from there.
 const shrinkSteps = 2_000

@@ -8,6 +8,10 @@ import (
 	"example.com/preemption/internal/score"
 )
 
+// Can enough be freed without violating a respected PDB? The branch and bound ends a branch if not.
+// The upper bound here charges each eviction only once, to the PDB over it that allows the fewest.
+// That counts more than can really be freed, so no branch with a plan is ended.
+
 // pdbsAllow reports whether evictions may free what is missing without violating a respected PDB.
 func (s *Search) pdbsAllow(list []*Eviction, frees func(*Eviction) int64, missing int64) bool {
 	if !s.Plan.Respect || len(s.Plan.allowed) == 0 {

@@ -7,9 +7,11 @@ import "slices"
 // left. What is needed is a set of nodes whose victims add up to the loans, which is a subset sum in as many
 // dimensions as there are borrowers.
 //
-// So this search allows accounts to be overdrawn on the way. It chooses enough nodes, and then swaps one for
-// another, each time the pair that leaves the least overdraft. A node that was just swapped has to rest, so
-// that the search leaves a local optimum. It ignores what victims cost, and so is only the last resort.
+// This file looks for that set by tabu search, and allows accounts to be overdrawn on the way. It
+// chooses enough nodes, and then swaps one for another, each time the pair of a sample that leaves
+// the least overdraft. A node that was just swapped may not be swapped again for a few turns, so
+// that the search leaves a local optimum. It may miss a set and it ignores what victims cost, so it
+// is only the last resort.
 
 const (
 	swapSample = 32 // chosen nodes, and other nodes, among which the best swap is taken
