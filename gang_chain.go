@@ -15,14 +15,15 @@ type proof uint8
 
 const (
 	provedNothing proof = iota
-	// provedCounted: the numbers of the search over sets held every constraint, so placing members one
-	// by one would do no better.
+	// provedCounted: the search over sets could express every constraint, so placing members one by
+	// one would do no better.
 	provedCounted
-	// provedBest: no plan is better; of a refusal, there is none.
+	// provedBest: no plan is better. For a refusal, that means that there is no plan.
 	provedBest
 )
 
-// found is the finding of an attempt whose plan says whether it is exact.
+// found turns a plan into a finding. The plan is proved the best if it is exact, or places all
+// members without victims.
 func found(p *gangPlan, err error) (finding, error) {
 	if err == nil && p != nil && (p.exact || p.free()) {
 		return finding{p, provedBest}, nil
@@ -71,8 +72,8 @@ func (c *gangChain) run() (*gangPlan, error) {
 	return c.leader, nil
 }
 
-// take makes an attempt's plan the leader if it is better and passes the last check. It returns what is left
-// of the finding.
+// take keeps an attempt's plan if it is the best so far and passes the last check. It returns the
+// finding, or an empty one if the plan fails that check.
 func (c *gangChain) take(attempt string, f finding) (finding, error) {
 	p, exact := f.plan, f.proof == provedBest
 	switch {
@@ -92,7 +93,7 @@ func (c *gangChain) take(attempt string, f finding) (finding, error) {
 	return f, nil
 }
 
-// beatsLeader reports whether a plan is to replace the leader.
+// beatsLeader reports whether a plan is to replace the best one so far.
 func (c *gangChain) beatsLeader(p *gangPlan) bool {
 	if c.leader == nil || c.better(p, c.leader) {
 		return true
@@ -100,7 +101,8 @@ func (c *gangChain) beatsLeader(p *gangPlan) bool {
 	return c.winsTies(p) && !c.better(c.leader, p)
 }
 
-// explainsBetter reports whether a refusal is to replace the leader, which takes a leader that is one too.
+// explainsBetter reports whether a refusal is to replace the result so far. It never replaces a
+// plan with which the gang starts.
 func (c *gangChain) explainsBetter(refusal *gangPlan) bool {
 	if c.leader == nil || c.leader.unexplained() {
 		return true
@@ -108,8 +110,9 @@ func (c *gangChain) explainsBetter(refusal *gangPlan) bool {
 	return !c.starts() && !refusal.unexplained() && c.winsTies(refusal)
 }
 
-// winsTies reports whether a plan replaces a leader that is as good. Of equals the first stays, except that
-// BestPlacement prefers its own plans to a placer's, since they say more about what is in the way.
+// winsTies reports whether a plan replaces the best one so far if both are equally good. The first
+// stays, except that BestPlacement prefers its own plans to a placer's, since they say more about
+// what is in the way.
 func (c *gangChain) winsTies(p *gangPlan) bool {
 	return c.best && c.evict && c.leader.given && !p.given
 }

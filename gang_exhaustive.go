@@ -24,8 +24,9 @@ import (
 // tried on a node, or an eviction tried.
 const exhaustiveSteps = 30_000_000
 
-// stepsToPrepare is what a test counts for where filters look across nodes, and so are prepared again
-// for it. That is more than it takes: most of such a search is permutations of one placement.
+// stepsToPrepare is how many steps a fit test counts for if filters look across nodes, and so have
+// to be prepared again for it. It is set above the real cost, because most of such a search only
+// permutes one placement.
 const stepsToPrepare = 2_000
 
 var errOutOfSteps = errors.New("the search ran out of steps")
@@ -100,8 +101,8 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	return q.finish(p)
 }
 
-// eachChoice calls try with each set of so many members that extends the chosen ones by members
-// from one on. Of members of one kind it takes the first.
+// eachChoice calls try with each set of count members that consists of the chosen ones and others
+// whose index is at least from. Of interchangeable members it takes only the first ones.
 func (q *gangQuery) eachChoice(chosen []int, from, count int, try func(members []int) error) error {
 	if len(chosen) == count {
 		return try(chosen)
@@ -216,7 +217,8 @@ func (a *anyPlacement) placeWithout(victims []*Victim, nodes []*Node) (err error
 	return err
 }
 
-// place looks for nodes for the members, for the first from one on.
+// place looks for nodes for the members by backtracking. The first member tries only the nodes
+// whose place in the domain is at least from.
 func (a *anyPlacement) place(members []int, from int) (bool, error) {
 	if len(members) == 0 {
 		return true, nil

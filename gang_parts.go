@@ -15,8 +15,8 @@ import (
 // nominees as the whole gang, for which the planner has tried fewer members already. With many
 // optional members only one subset is tried, so a plan may be missed.
 
-// mostOptionalForAllParts bounds the parts, each of which takes a decision: five optional members give 31. A gang
-// with more of them asks only for its smallest minimum.
+// mostOptionalForAllParts bounds the subsets, each of which takes a decision: five optional members
+// give 31. A gang with more of them tries only its minimum with the smallest optional members.
 const mostOptionalForAllParts = 5
 
 // askForParts returns the best plan of a part to which more nominees yield than to the whole gang. If there is none,

@@ -19,7 +19,8 @@ import (
 // mostKindsToCount bounds the kinds of members whose slots are counted on each node. Others count as placed.
 const mostKindsToCount = 8
 
-// addUp is the attempt that refuses a gang if the sums rule it out, and finds nothing otherwise.
+// addUp is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
+// nothing.
 func (c *gangChain) addUp() (finding, error) {
 	t := c.tenancy()
 	defer c.freezeUnlessEvicting()()
@@ -55,9 +56,10 @@ func (c *gangChain) freezeUnlessEvicting() (undo func()) {
 	return func() { t.frozen = false }
 }
 
-// surveyForProof requests the least that the gang can start with, and leaves every pod in question that some
-// plan could evict. More members only make a claim harder, so that holds for them too. It reports false if
-// optional members differ in the resources that they ask for: the rules then depend on which are chosen.
+// surveyForProof requests the least quota that the gang can start with, and classifies the queues
+// so that every pod which some plan could evict is a potential victim. More members only make a
+// claim harder, so no plan for more of them has other victims. It reports false if optional members
+// differ in the resources that they ask for: the rules then depend on which are chosen.
 func (q *gangQuery) surveyForProof() bool {
 	if !q.minimumAsksForAll() {
 		return false
@@ -287,8 +289,8 @@ func (s *gangSums) tightestPDB(item boundItem) *PodDisruptionBudget {
 	return s.cluster.tightestOf(s.cluster.pods.at(item.pod).cover).budget
 }
 
-// most returns how much of a supply a plan can use. A borrower's victims, all but one, free less than it is
-// over its guarantee, and a respected PDB lets only so many go.
+// most returns how much of a supply a plan can use. Only the last victim may take a borrowing queue
+// below its guarantee, and a respected PDB allows only so many evictions.
 func (s *gangSums) most(x *supply) int64 {
 	var guaranteed, protected int64
 	for queue, h := range x.borrowed {

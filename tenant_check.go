@@ -30,7 +30,7 @@ func (t *tenancy) check(search string, members []*Pod, nodes []*Node, victims []
 	return false, nil
 }
 
-// permitted holds victims against the rules between tenants and the PDBs that are respected.
+// permitted checks victims against the rules between tenants and the PDBs that are respected.
 func (t *tenancy) permitted(victims []*Victim) Status {
 	if t.cluster.hasTenants() {
 		evictions, ok := t.evictionsFor(victims)

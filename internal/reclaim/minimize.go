@@ -10,7 +10,7 @@ import (
 // elastic group that would end may lose single pods instead. The passes repeat until nothing
 // changes, so no single victim of the result can be spared. A different set may still be cheaper.
 
-// shrinkSteps bound the search for the single pods that do in place of a group's end. A reprieve
+// shrinkSteps bounds the search for single pods to evict in the place of a group's end. A reprieve
 // takes over from there.
 const shrinkSteps = 2_000
 
@@ -49,7 +49,7 @@ func (s *Search) unsettled() []*Eviction {
 	return slices.DeleteFunc(list, func(e *Eviction) bool { return settled[e] || e.Ends() && groups[e.Group] })
 }
 
-// shrink looks for single pods of a group that do in place of its end, and takes them.
+// shrink looks for single pods of a group that are enough in the place of its end, and evicts them.
 func (s *Search) shrink(g *Group) bool {
 	if len(g.Singles) == 0 {
 		return false
