@@ -65,9 +65,9 @@ func (q *query) mayHaveMissedOn(node int) (bool, error) {
 		return false, err
 	}
 	victims := c.potentialVictims()
-	var numbers best.Problem
-	c.pose(&numbers, test, victims)
-	if !new(best.Solver).PDBsAllow(&numbers) {
+	var problem best.Problem
+	c.pose(&problem, test, victims)
+	if !new(best.Solver).PDBsAllow(&problem) {
 		return false, nil
 	}
 

@@ -19,27 +19,27 @@ import (
 // give 31. A gang with more of them tries only its minimum with the smallest optional members.
 const mostOptionalForAllParts = 5
 
-// askForParts returns the best plan of a part to which more nominees yield than to the whole gang. If there is none,
+// askForParts returns the best plan of a subset to which more nominees yield than to the whole gang. If there is none,
 // it returns the refusal of the whole gang.
 func (q *gangQuery) askForParts(refusal *gangPlan, planner Planner) (*GangResult, error) {
 	g, c := q.gang, q.cluster
 	if g.minCount() == len(g.Members) || len(c.queues.list) == 0 || len(c.nominations) == 0 {
 		return q.unhelpful(refusal)
 	}
-	parts, proved, err := q.partsToAsk()
+	subsets, proved, err := q.partsToAsk()
 	if err != nil {
 		return nil, err
 	}
 	var best *GangResult
-	for _, part := range parts {
-		if best != nil && len(part.Members) < len(best.Assignments) {
+	for _, subset := range subsets {
+		if best != nil && len(subset.Members) < len(best.Assignments) {
 			break
 		}
-		ofPart, err := q.newGangQuery(q.ctx, c, part)
+		ofSubset, err := q.newGangQuery(q.ctx, c, subset)
 		if err != nil {
 			return nil, err
 		}
-		r, err := ofPart.decide(planner)
+		r, err := ofSubset.decide(planner)
 		if err != nil {
 			return nil, err
 		}
@@ -63,12 +63,12 @@ func (q *gangQuery) cheaper(a, b *GangResult) bool {
 	return cost(a).Compare(cost(b)) < 0
 }
 
-// partsToAsk returns the parts to which more nominees yield, the largest first, and whether these are surely all.
-func (q *gangQuery) partsToAsk() (parts []*Gang, all bool, err error) {
+// partsToAsk returns the subsets to which more nominees yield, the largest first, and whether these are surely all.
+func (q *gangQuery) partsToAsk() (subsets []*Gang, all bool, err error) {
 	g := q.gang
 	add := func(members []int) error {
-		if part := q.partOf(members); q.displacesMore(part) {
-			parts = append(parts, part)
+		if subset := q.partOf(members); q.displacesMore(subset) {
+			subsets = append(subsets, subset)
 		}
 		return nil
 	}
@@ -76,10 +76,10 @@ func (q *gangQuery) partsToAsk() (parts []*Gang, all bool, err error) {
 		for count := len(g.Members) - 1; count >= g.minCount() && err == nil; count-- {
 			err = q.eachChoice(upTo(g.Required), g.Required, count, add)
 		}
-		return parts, true, err
+		return subsets, true, err
 	}
 	err = add(slices.Sorted(slices.Values(q.smallestOptionalFirst()[:g.minCount()])))
-	return parts, len(parts) == 0 && !q.otherMinimumMayDisplaceMore(), err
+	return subsets, len(subsets) == 0 && !q.otherMinimumMayDisplaceMore(), err
 }
 
 // otherMinimumMayDisplaceMore reports whether other optional members than the smallest may have a better claim. That
@@ -94,21 +94,21 @@ func (q *gangQuery) otherMinimumMayDisplaceMore() bool {
 
 // partOf returns a gang that needs all of these members.
 func (q *gangQuery) partOf(members []int) *Gang {
-	part := *q.gang
-	part.Members, part.MinCount = nil, 0
+	subset := *q.gang
+	subset.Members, subset.MinCount = nil, 0
 	for _, i := range members {
-		part.Members = append(part.Members, q.gang.Members[i])
+		subset.Members = append(subset.Members, q.gang.Members[i])
 	}
-	return &part
+	return &subset
 }
 
-// displacesMore reports whether a nominee that holds its place against the whole gang yields to a part.
-func (q *gangQuery) displacesMore(part *Gang) bool {
+// displacesMore reports whether a nominee that holds its place against the whole gang yields to a subset.
+func (q *gangQuery) displacesMore(subset *Gang) bool {
 	holds := func(p *Pod) bool { return !q.tenancy().verdicts[p] && !q.sorted.isMember(p) }
-	return slices.ContainsFunc(q.newTenancy(q.ctx, q.cluster, part).yielding, holds)
+	return slices.ContainsFunc(q.newTenancy(q.ctx, q.cluster, subset).yielding, holds)
 }
 
-// asWholeGang turns the result of a part into that of the gang, whose other members get no place.
+// asWholeGang turns the result of a subset into that of the gang, whose other members get no place.
 func (q *gangQuery) asWholeGang(r *GangResult) *GangResult {
 	p := q.refusal(unschedulable("with it the gang could not take the place of a nominated pod"))
 	assignments, placed := q.newResult(r.Outcome, "").Assignments, r.Assignments
