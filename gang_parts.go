@@ -10,10 +10,10 @@ import (
 // on what all its members request together. So an optional member beyond the guarantee could cost
 // the others their claim against a borrowing nominee.
 //
-// This file enumerates the subsets of members to which more nominees yield, the largest first, and
-// makes a whole decision for each until no larger plan is possible. Any other subset faces the same
-// nominees as the whole gang, for which the planner has tried fewer members already. With many
-// optional members only one subset is tried, so a plan may be missed.
+// This file enumerates the subsets of members to which more nominees yield, and makes a whole
+// decision for each. The largest subset with a plan wins, and of equally large ones the cheapest.
+// Other subsets have no better claim than the whole gang, so they are left to the planner. With
+// many optional members only one subset is tried, so a plan may be missed.
 
 // mostOptionalForAllParts bounds the subsets, each of which takes a decision: five optional members
 // give 31. A gang with more of them tries only its minimum with the smallest optional members.
