@@ -53,7 +53,7 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 		for _, i := range members {
 			t.request(+1, q.gang.Members[i])
 		}
-		t.survey()
+		t.classifyQueuesForEveryClaim() // a skipped claim could hide the best plan
 		room.members = members
 		s := &reclaim.Search{
 			Plan: t.plan, Cluster: t, Room: tenantRoom{t, room}, Nearby: t.Pool(quota.None), Monotone: q.sorted.local,

@@ -66,11 +66,9 @@ func (q *gangQuery) surveyForProof() bool {
 	}
 	t, least := q.tenancy(), q.leastQuota()
 	t.plan.Request(least, +1)
-	pods := q.cluster.queues.members
-	t.plan.SurveyIf(pods, func(reclaim.Breach) bool { return true })
-	clear(t.pools)
+	t.classifyQueuesForEveryClaim()
 	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool { return !t.canFix(b) })
-	t.plan.SurveyIf(pods, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
+	t.plan.SurveyIf(q.cluster.queues.members, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
 	clear(t.pools)
 	return true
 }

@@ -87,3 +87,19 @@ func TestLimitOfZeroAdmitsNobody(t *testing.T) {
 	want(t, "outcome", askPod(t, byDefault, c, pod("urgent", "ads", "", 100, gpus(1))).Outcome,
 		preemption.OutcomeUnhelpful)
 }
+
+// The team is over its guarantee, and has a claim to node b once it has evicted its own pods on node a. Pending pods
+// make that look like many evictions, which must not end in a refusal that is called exact.
+func TestPendingPodsDoNotHideAClaimFromTheExactSearch(t *testing.T) {
+	for _, pending := range list(0, 200) {
+		s := state{
+			Nodes: machines("a", "b"), Queues: list(queue("ads", gpus(1)), queue("lab", nil)),
+			Pods: append(pods(2, "own", "ads", "a", 1, gpus(4)), pod("borrower", "lab", "b", 5, gpus(8))),
+		}
+		s.Pods = append(s.Pods, pods(pending, "waiting", "ads", "", 1, gpus(1))...)
+		train := pod("train", "ads", "", 10, gpus(1))
+		train.NodeSelector = map[string]string{"host": "b"}
+		r := askGang(t, byDefault, cluster(t, s), gang("job", 10, train), preemption.BestPlacement{})
+		want(t, "the number of victims in "+r.Explain(), len(r.Delete), 3)
+	}
+}
