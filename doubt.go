@@ -66,7 +66,7 @@ func (q *query) mayHaveMissedOn(node int) (bool, error) {
 	}
 	victims := c.potentialVictims()
 	var problem best.Problem
-	c.pose(&problem, test, victims)
+	c.fillProblem(&problem, test, victims)
 	if !new(best.Solver).PDBsAllow(&problem) {
 		return false, nil
 	}

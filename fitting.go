@@ -38,7 +38,7 @@ func (e *Evaluator) Fitting(ctx context.Context, c *Cluster, pod *Pod) iter.Seq2
 		f := c.engine.borrow()
 		defer c.engine.giveBack(f)
 		f.query, f.ctx = query{Evaluator: e, cluster: c, preemptor: pod, tenants: tenants}, ctx
-		if e.Statuses == nil && f.aim() {
+		if e.Statuses == nil && f.prepareQuery() {
 			table := c.engine.table
 			w := fitWalk{ctx, &f.query, func(i int) bool { return table.FitsOn(&f.search, &f.scratch, i) }, f.takes, yield}
 			w.walk(func(try func(int) bool) { table.Fits(&f.search, &f.scratch, try) })

@@ -19,13 +19,13 @@ import (
 // mostKindsToCount bounds the kinds of members whose slots are counted on each node. Others count as placed.
 const mostKindsToCount = 8
 
-// addUp is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
+// refuseByCapacity is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
 // nothing.
-func (c *gangChain) addUp() (finding, error) {
+func (c *gangChain) refuseByCapacity() (finding, error) {
 	t := c.tenancy()
 	defer c.freezeUnlessEvicting()()
 	defer t.plan.Clear()
-	if !c.surveyForProof() {
+	if !c.collectPossibleVictims() {
 		return finding{}, nil
 	}
 	if b := t.plan.OverLimit(); !t.canFix(b) {
@@ -56,11 +56,11 @@ func (c *gangChain) freezeUnlessEvicting() (undo func()) {
 	return func() { t.frozen = false }
 }
 
-// surveyForProof requests the least quota that the gang can start with, and classifies the queues
+// collectPossibleVictims requests the least quota that the gang can start with, and classifies the queues
 // so that every pod which some plan could evict is a potential victim. More members only make a
 // claim harder, so no plan for more of them has other victims. It reports false if optional members
 // differ in the resources that they ask for: the rules then depend on which are chosen.
-func (q *gangQuery) surveyForProof() bool {
+func (q *gangQuery) collectPossibleVictims() bool {
 	if !q.minimumAsksForAll() {
 		return false
 	}
