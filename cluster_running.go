@@ -33,9 +33,9 @@ func (c *Cluster) violationsBy(victims []*Victim) int {
 	return countViolations(victims, c.coverage(victims))
 }
 
-// protectedBy names the PDBs that the running pods of these victims would violate. It fits if there
+// pdbViolationStatus names the PDBs that the running pods of these victims would violate. It fits if there
 // are none.
-func (c *Cluster) protectedBy(victims []*Victim) Status {
+func (c *Cluster) pdbViolationStatus(victims []*Victim) Status {
 	victims = withoutTerminating(victims)
 	if _, protected := protect(victims, c.coverage(victims)); len(protected) > 0 {
 		return protectedStatus(protected)

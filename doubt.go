@@ -29,7 +29,7 @@ func (e *Evaluator) reprieveMayHaveMissed(ctx context.Context, c *Cluster, preem
 	}
 	var q *query
 	for node := range c.slots {
-		if !rows.leavesChoice(node) {
+		if !rows.mayFitWithinPDBs(node) {
 			continue
 		}
 		if ctx.Err() != nil {
@@ -99,8 +99,8 @@ type rowBound struct {
 	offers  []pdbbound.Offer
 }
 
-// leavesChoice reports whether PDBs cover pods on a node, and evictions within them may free enough.
-func (b *rowBound) leavesChoice(node int) bool {
+// mayFitWithinPDBs reports whether PDBs cover pods on a node, and evictions within them may free enough.
+func (b *rowBound) mayFitWithinPDBs(node int) bool {
 	table := b.cluster.engine.table
 	lacks := func(d columnar.Demand) bool { return !b.mayFree(node, d) }
 	return table.Covered(node) && !slices.ContainsFunc(b.demands, lacks)

@@ -89,7 +89,7 @@ func (w *fitWalk) walk(each iter.Seq[int]) {
 		return
 	}
 	nodes := slices.Collect(each)
-	w.query.byRank(nodes)
+	w.query.sortByFitRank(nodes)
 	slices.Values(nodes)(next)
 }
 
