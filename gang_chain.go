@@ -22,10 +22,10 @@ const (
 	provedBest
 )
 
-// found turns a plan into a finding. The plan is proved the best if it is exact, or places all
+// findingOf turns a plan into a finding. The plan is proved the best if it is exact, or places all
 // members without victims.
-func found(p *gangPlan, err error) (finding, error) {
-	if err == nil && p != nil && (p.exact || p.free()) {
+func findingOf(p *gangPlan, err error) (finding, error) {
+	if err == nil && p != nil && (p.exact || p.placesAllWithoutVictims()) {
 		return finding{p, provedBest}, nil
 	}
 	return finding{plan: p}, err
@@ -37,14 +37,16 @@ type gangChain struct {
 	best, evict, tenants bool
 	custom               Placer
 
-	leader  *gangPlan // the best so far
-	counted bool      // an attempt has proved provedCounted
+	bestPlan *gangPlan // the best so far
+	counted  bool      // an attempt has proved provedCounted
 	// triedRoles keeps roleByRole from running twice where two lists are joined.
 	triedRoles bool
 }
 
-func (c *gangChain) starts() bool    { return c.leader != nil && c.leader.starts() }
-func (c *gangChain) placesAll() bool { return c.starts() && !slices.Contains(c.leader.nodes, nil) }
+func (c *gangChain) hasStartingPlan() bool { return c.bestPlan != nil && c.bestPlan.canStart() }
+func (c *gangChain) placesAll() bool {
+	return c.hasStartingPlan() && !slices.Contains(c.bestPlan.nodes, nil)
+}
 
 // run returns the best plan of the attempts, or a refusal.
 func (c *gangChain) run() (*gangPlan, error) {
@@ -55,74 +57,74 @@ func (c *gangChain) run() (*gangPlan, error) {
 		}
 		f, err := attempt.try(c)
 		if err == nil {
-			f, err = c.take(attempt.name, f)
+			f, err = c.keepIfBetter(attempt.name, f)
 		}
 		switch ended := c.ctx.Err() != nil; {
 		case err == nil && f.proof == provedBest:
-			return c.leader, nil
-		case ended && c.leader != nil:
-			return c.leader, nil
+			return c.bestPlan, nil
+		case ended && c.bestPlan != nil:
+			return c.bestPlan, nil
 		case err != nil:
 			return nil, err
 		}
 	}
-	if c.leader == nil {
+	if c.bestPlan == nil {
 		return c.refusal(unschedulable(noRoom)), context.Cause(c.ctx)
 	}
-	return c.leader, nil
+	return c.bestPlan, nil
 }
 
-// take keeps an attempt's plan if it is the best so far and passes the last check. It returns the
+// keepIfBetter keeps an attempt's plan if it is the best so far and passes the last check. It returns the
 // finding, or an empty one if the plan fails that check.
-func (c *gangChain) take(attempt string, f finding) (finding, error) {
+func (c *gangChain) keepIfBetter(attempt string, f finding) (finding, error) {
 	p, exact := f.plan, f.proof == provedBest
 	switch {
 	case p == nil:
-	case !p.starts():
+	case !p.canStart():
 		if c.explainsBetter(p) {
-			c.leader = p
+			c.bestPlan = p
 		}
-		c.leader.exact = exact && !c.starts()
-	case exact || c.beatsLeader(p):
-		if passes, err := c.passes(attempt, p); err != nil || !passes {
+		c.bestPlan.exact = exact && !c.hasStartingPlan()
+	case exact || c.beatsBestPlan(p):
+		if passes, err := c.passesFinalCheck(attempt, p); err != nil || !passes {
 			return finding{}, err
 		}
-		c.leader, p.exact = p, exact
+		c.bestPlan, p.exact = p, exact
 	}
 	c.counted = c.counted || f.proof == provedCounted
 	return f, nil
 }
 
-// beatsLeader reports whether a plan is to replace the best one so far.
-func (c *gangChain) beatsLeader(p *gangPlan) bool {
-	if c.leader == nil || c.better(p, c.leader) {
+// beatsBestPlan reports whether a plan is to replace the best one so far.
+func (c *gangChain) beatsBestPlan(p *gangPlan) bool {
+	if c.bestPlan == nil || c.better(p, c.bestPlan) {
 		return true
 	}
-	return c.winsTies(p) && !c.better(c.leader, p)
+	return c.winsTies(p) && !c.better(c.bestPlan, p)
 }
 
 // explainsBetter reports whether a refusal is to replace the result so far. It never replaces a
 // plan with which the gang starts.
 func (c *gangChain) explainsBetter(refusal *gangPlan) bool {
-	if c.leader == nil || c.leader.unexplained() {
+	if c.bestPlan == nil || c.bestPlan.unexplained() {
 		return true
 	}
-	return !c.starts() && !refusal.unexplained() && c.winsTies(refusal)
+	return !c.hasStartingPlan() && !refusal.unexplained() && c.winsTies(refusal)
 }
 
 // winsTies reports whether a plan replaces the best one so far if both are equally good. The first
 // stays, except that BestPlacement prefers its own plans to a placer's, since they say more about
 // what is in the way.
 func (c *gangChain) winsTies(p *gangPlan) bool {
-	return c.best && c.evict && c.leader.given && !p.given
+	return c.best && c.evict && c.bestPlan.given && !p.given
 }
 
-// passes applies [tenancy.check] to a plan, unless that is kube-scheduler's own.
-func (q *gangQuery) passes(attempt string, p *gangPlan) (bool, error) {
+// passesFinalCheck applies [tenancy.check] to a plan, unless that is kube-scheduler's own.
+func (q *gangQuery) passesFinalCheck(attempt string, p *gangPlan) (bool, error) {
 	if q.upstream {
 		return true, nil
 	}
-	defer q.outlastContext()()
+	defer q.ignoreCancellation()()
 	t := q.tenancy()
 	defer t.plan.Clear()
 	t.request(+1, p.members()...)
@@ -132,9 +134,9 @@ func (q *gangQuery) passes(attempt string, p *gangPlan) (bool, error) {
 	})
 }
 
-// outlastContext lets a plan that was found in time be confirmed after the context's end, if the
+// ignoreCancellation lets a plan that was found in time be confirmed after the context's end, if the
 // filters are the built-in ones, which take little time. It returns what undoes that.
-func (q *gangQuery) outlastContext() (undo func()) {
+func (q *gangQuery) ignoreCancellation() (undo func()) {
 	ctx := q.ctx
 	if q.sorted.builtin {
 		q.setContext(context.WithoutCancel(ctx))

@@ -33,7 +33,7 @@ var errOutOfSteps = errors.New("the search ran out of steps")
 
 // allPlans is the attempt for a small cluster with tenants.
 func (c *gangChain) allPlans() (finding, error) {
-	return found(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) { return c.exhaustive() }))
+	return findingOf(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) { return c.exhaustive() }))
 }
 
 // exhaustive goes through all plans: the most members first, for each set of members every set of
@@ -74,7 +74,7 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	}
 	var err error
 	for count := len(q.gang.Members); count >= q.gang.minCount() && !best.Found && err == nil; count-- {
-		err = q.eachChoice(upTo(q.gang.Required), q.gang.Required, count, try)
+		err = q.forEachMemberSubset(upTo(q.gang.Required), q.gang.Required, count, try)
 	}
 	if err != nil && !errors.Is(err, errOutOfSteps) {
 		return nil, err
@@ -82,9 +82,9 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	t.plan.Clear()
 	q.cutShort = q.cutShort || err != nil
 	if !best.Found { // placing one by one has the reasons
-		explained, failure := q.oneByOne(memberPlan{order: upTo(len(p.nodes)), best: true})
+		explained, failure := q.oneByOne(memberStrategy{order: upTo(len(p.nodes)), best: true})
 		if failure == nil {
-			explained.exact = err == nil && !explained.starts()
+			explained.exact = err == nil && !explained.canStart()
 		}
 		return explained, failure
 	}
@@ -98,12 +98,12 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	}
 	t.plan.Reset(best.Best)
 	p.exact = err == nil
-	return q.finish(p)
+	return q.setVictimsAndAskAccept(p)
 }
 
-// eachChoice calls try with each set of count members that consists of the chosen ones and others
+// forEachMemberSubset calls try with each set of count members that consists of the chosen ones and others
 // whose index is at least from. Of interchangeable members it takes only the first ones.
-func (q *gangQuery) eachChoice(chosen []int, from, count int, try func(members []int) error) error {
+func (q *gangQuery) forEachMemberSubset(chosen []int, from, count int, try func(members []int) error) error {
 	if len(chosen) == count {
 		return try(chosen)
 	}
@@ -115,7 +115,7 @@ func (q *gangQuery) eachChoice(chosen []int, from, count int, try func(members [
 			passedOver = kinds[j] == kinds[i] && !taken
 		}
 		if !passedOver {
-			if err := q.eachChoice(append(chosen, i), i+1, count, try); err != nil {
+			if err := q.forEachMemberSubset(append(chosen, i), i+1, count, try); err != nil {
 				return err
 			}
 		}

@@ -15,18 +15,18 @@ import (
 // Other subsets have no better claim than the whole gang, so they are left to the planner. With
 // many optional members only one subset is tried, so a plan may be missed.
 
-// mostOptionalForAllParts bounds the subsets, each of which takes a decision: five optional members
+// maxOptionalForAllSubsets bounds the subsets, each of which takes a decision: five optional members
 // give 31. A gang with more of them tries only its minimum with the smallest optional members.
-const mostOptionalForAllParts = 5
+const maxOptionalForAllSubsets = 5
 
-// askForParts returns the best plan of a subset to which more nominees yield than to the whole gang. If there is none,
+// decideForSubsets returns the best plan of a subset to which more nominees yield than to the whole gang. If there is none,
 // it returns the refusal of the whole gang.
-func (q *gangQuery) askForParts(refusal *gangPlan, planner Planner) (*GangResult, error) {
+func (q *gangQuery) decideForSubsets(refusal *gangPlan, planner Planner) (*GangResult, error) {
 	g, c := q.gang, q.cluster
 	if g.minCount() == len(g.Members) || len(c.queues.list) == 0 || len(c.nominations) == 0 {
 		return q.unhelpful(refusal)
 	}
-	subsets, proved, err := q.partsToAsk()
+	subsets, proved, err := q.subsetsToTry()
 	if err != nil {
 		return nil, err
 	}
@@ -63,18 +63,18 @@ func (q *gangQuery) cheaper(a, b *GangResult) bool {
 	return cost(a).Compare(cost(b)) < 0
 }
 
-// partsToAsk returns the subsets to which more nominees yield, the largest first, and whether these are surely all.
-func (q *gangQuery) partsToAsk() (subsets []*Gang, all bool, err error) {
+// subsetsToTry returns the subsets to which more nominees yield, the largest first, and whether these are surely all.
+func (q *gangQuery) subsetsToTry() (subsets []*Gang, all bool, err error) {
 	g := q.gang
 	add := func(members []int) error {
-		if subset := q.partOf(members); q.displacesMore(subset) {
+		if subset := q.subsetOf(members); q.displacesMore(subset) {
 			subsets = append(subsets, subset)
 		}
 		return nil
 	}
-	if len(g.Members)-g.Required <= mostOptionalForAllParts {
+	if len(g.Members)-g.Required <= maxOptionalForAllSubsets {
 		for count := len(g.Members) - 1; count >= g.minCount() && err == nil; count-- {
-			err = q.eachChoice(upTo(g.Required), g.Required, count, add)
+			err = q.forEachMemberSubset(upTo(g.Required), g.Required, count, add)
 		}
 		return subsets, true, err
 	}
@@ -88,12 +88,12 @@ func (q *gangQuery) otherMinimumMayDisplaceMore() bool {
 	required := q.gang.Required
 	return !q.optionalAlike() && slices.ContainsFunc(listByFirst(q.sorted.alike), func(kind []int) bool {
 		last := kind[len(kind)-1]
-		return last >= required && q.displacesMore(q.partOf(append(upTo(required), last)))
+		return last >= required && q.displacesMore(q.subsetOf(append(upTo(required), last)))
 	})
 }
 
-// partOf returns a gang that needs all of these members.
-func (q *gangQuery) partOf(members []int) *Gang {
+// subsetOf returns a gang that needs all of these members.
+func (q *gangQuery) subsetOf(members []int) *Gang {
 	subset := *q.gang
 	subset.Members, subset.MinCount = nil, 0
 	for _, i := range members {
@@ -120,6 +120,6 @@ func (q *gangQuery) asWholeGang(r *GangResult) *GangResult {
 		}
 	}
 	r.Gang, r.Assignments = q.gang, assignments
-	r.ClearNominations = append(slices.DeleteFunc(r.ClearNominations, q.sorted.isMember), q.leftOut(p)...)
+	r.ClearNominations = append(slices.DeleteFunc(r.ClearNominations, q.sorted.isMember), q.unplacedNominatedMembers(p)...)
 	return r
 }

@@ -61,7 +61,7 @@ func (c *gangChain) freezeUnlessEvicting() (undo func()) {
 // claim harder, so no plan for more of them has other victims. It reports false if optional members
 // differ in the resources that they ask for: the rules then depend on which are chosen.
 func (q *gangQuery) collectPossibleVictims() bool {
-	if !q.minimumAsksForAll() {
+	if !q.minimumRequestsEveryResource() {
 		return false
 	}
 	t, least := q.tenancy(), q.leastQuota()
@@ -220,7 +220,7 @@ func (s *gangSums) addNode(node int) {
 	}
 	s.addSupply(s.onNode, node)
 	for j := range s.onNode {
-		s.available[j] = s.most(&s.onNode[j])
+		s.available[j] = s.usableSupply(&s.onNode[j])
 	}
 	useful := s.others > 0
 	for k := range s.kinds {
@@ -287,9 +287,9 @@ func (s *gangSums) tightestPDB(item boundItem) *PodDisruptionBudget {
 	return s.cluster.tightestOf(s.cluster.pods.at(item.pod).cover).budget
 }
 
-// most returns how much of a supply a plan can use. Only the last victim may take a borrowing queue
+// usableSupply returns how much of a supply a plan can use. Only the last victim may take a borrowing queue
 // below its guarantee, and a respected PDB allows only so many evictions.
-func (s *gangSums) most(x *supply) int64 {
+func (s *gangSums) usableSupply(x *supply) int64 {
 	var guaranteed, protected int64
 	for queue, h := range x.borrowed {
 		excess := s.tenancy().plan.Excess(queue, s.bounds.onlyAsked)
@@ -322,7 +322,7 @@ func (s *gangSums) shortage() *shortage {
 		return short
 	}
 	for j, d := range s.bounds.demands {
-		if most := s.most(&s.inDomain[j]); s.least[j] > 0 && most < s.least[j] {
+		if most := s.usableSupply(&s.inDomain[j]); s.least[j] > 0 && most < s.least[j] {
 			name := s.cluster.engine.names[d.Dim]
 			short.reason = fmt.Sprintf("it needs %s of %s, but at most %s is free or may be evicted",
 				formatAmount(name, s.least[j]), name, formatAmount(name, max(most, 0)))
