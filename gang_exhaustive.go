@@ -56,7 +56,7 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 		t.classifyQueuesForEveryClaim() // a skipped claim could hide the best plan
 		room.members = members
 		s := &reclaim.Search{
-			Plan: t.plan, Cluster: t, Room: tenantRoom{t, room}, Nearby: t.Pool(quota.None), Monotone: q.sorted.local,
+			Plan: t.plan, Cluster: t, FitTest: tenantFitTest{t, room}, Nearby: t.Pool(quota.None), Monotone: q.sorted.local,
 			Compare: score.Plan.Compare, Steps: smallClusterSteps, Result: best,
 		}
 		s.Run()
@@ -67,7 +67,7 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 				best = s.Result
 			}
 		}
-		if s.Err == nil && (s.Cut || room.steps < 0) {
+		if s.Err == nil && (s.CutShort || room.steps < 0) {
 			return errOutOfSteps
 		}
 		return s.Err

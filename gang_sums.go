@@ -23,7 +23,7 @@ const mostKindsToCount = 8
 // nothing.
 func (c *gangChain) refuseByCapacity() (finding, error) {
 	t := c.tenancy()
-	defer c.freezeUnlessEvicting()()
+	defer c.disableEvictionsIfAsIs()()
 	defer t.plan.Clear()
 	if !c.collectPossibleVictims() {
 		return finding{}, nil
@@ -48,12 +48,12 @@ func (c *gangChain) refuseByCapacity() (finding, error) {
 	return c.provedRefusal(nearest.member, nearest.reason)
 }
 
-// freezeUnlessEvicting makes the tenancy offer no victims while the gang is placed as it is. It returns what
+// disableEvictionsIfAsIs makes the tenancy offer no victims while the gang is placed as it is. It returns what
 // undoes that.
-func (c *gangChain) freezeUnlessEvicting() (undo func()) {
+func (c *gangChain) disableEvictionsIfAsIs() (undo func()) {
 	t := c.tenancy()
-	t.frozen = !c.evict
-	return func() { t.frozen = false }
+	t.evictionsDisabled = !c.evict
+	return func() { t.evictionsDisabled = false }
 }
 
 // collectPossibleVictims requests the least quota that the gang can start with, and classifies the queues
@@ -68,7 +68,7 @@ func (q *gangQuery) collectPossibleVictims() bool {
 	t.plan.Request(least, +1)
 	t.classifyQueuesForEveryClaim()
 	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool { return !t.canFix(b) })
-	t.plan.SurveyIf(q.cluster.queues.members, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
+	t.plan.ClassifyQueuesIf(q.cluster.queues.members, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
 	clear(t.pools)
 	return true
 }
@@ -77,11 +77,11 @@ func (q *gangQuery) collectPossibleVictims() bool {
 // nodes, and a reason of the proof's own if there is one.
 func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
 	t := c.tenancy()
-	defer c.freezeUnlessEvicting()()
+	defer c.disableEvictionsIfAsIs()()
 	defer t.plan.Clear()
 	t.plan.Clear()
 	t.plan.Request(c.leastQuota(), +1)
-	t.survey()
+	t.classifyQueues()
 	step := memberStep{query: c.gangQuery, member: member, placed: make([]*Node, len(c.gang.Members))}
 	var err error
 	if step.prepared, err = c.sorted.prepareBeside(c.gang.Members[member], c.cluster, nil); err != nil {
@@ -123,7 +123,7 @@ func (q *gangQuery) refusalBecauseOf(member int, status Status) *gangPlan {
 func (t *tenancy) missingClaim() string {
 	const governed, lower = true, true // the victim that is the easiest to claim
 	for q, pods := range t.cluster.queues.members {
-		if pods == 0 || t.frozen || !t.plan.Reclaims(q) || t.plan.Access(q, governed, lower) == reclaim.Reclaimable {
+		if pods == 0 || t.evictionsDisabled || !t.plan.Reclaims(q) || t.plan.Access(q, governed, lower) == reclaim.Reclaimable {
 			continue
 		}
 		if b := t.plan.WhyBarred(q, governed, lower); b.Rule == reclaim.Claim {
@@ -214,7 +214,7 @@ func (s *gangSums) shortageIn(d domain) (*shortage, error) {
 // addNode adds a node's places and its supply to those of the domain, if it takes any member.
 func (s *gangSums) addNode(node int) {
 	c, b := s.cluster, s.bounds
-	b.read(node)
+	b.readNode(node)
 	for j := range s.onNode {
 		s.onNode[j].reset()
 	}
@@ -267,7 +267,7 @@ func (s *gangSums) addSupply(supplies []supply, node int) {
 		for i, item := range b.items {
 			amount := b.amounts[i*len(b.demands)+j]
 			victims = saturated(victims, amount)
-			if j == b.lent && item.borrower != none {
+			if j == b.askedDemand && item.borrower != none {
 				supplies[j].borrowed.add(item.borrower, amount)
 			}
 			if pdb := s.tightestPDB(item); pdb != nil {

@@ -13,7 +13,7 @@ import (
 // A plan that fails is dropped. That is a fault of its search, which the project's tests hear of.
 func (t *tenancy) check(search string, members []*Pod, nodes []*Node, victims []*Victim,
 	fits func() (Status, error)) (passes bool, err error) {
-	status := t.permitted(victims)
+	status := t.checkRulesAndPDBs(victims)
 	if status.Fits() {
 		status, err = fits()
 	}
@@ -30,8 +30,8 @@ func (t *tenancy) check(search string, members []*Pod, nodes []*Node, victims []
 	return false, nil
 }
 
-// permitted checks victims against the rules between tenants and the PDBs that are respected.
-func (t *tenancy) permitted(victims []*Victim) Status {
+// checkRulesAndPDBs checks victims against the rules between tenants and the PDBs that are respected.
+func (t *tenancy) checkRulesAndPDBs(victims []*Victim) Status {
 	if t.cluster.hasTenants() {
 		evictions, ok := t.evictionsFor(victims)
 		if !ok {

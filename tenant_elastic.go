@@ -19,7 +19,7 @@ func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) 
 		if p.Required {
 			required++
 		}
-		if !t.permits(v) {
+		if !t.priorityRuleAllows(v) {
 			spared = append(spared, v)
 		} else if !p.Required {
 			single := t.newEviction(v, members[i:i+1])
@@ -29,9 +29,9 @@ func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) 
 	}
 	least := max(minimum, required)
 	g.Surplus, g.EndTakesMore = max(len(members)-least, 0), len(g.Singles) < len(members)
-	if t.permitsEnd(spared, whole.Pods, minimum) {
+	if t.priorityRuleAllowsEnd(spared, whole.Pods, minimum) {
 		g.End = t.newEviction(whole, members)
-		g.End.Group, g.End.Unit = g, t.core(whole.Pods, least)
+		g.End.Group, g.End.Unit = g, t.minimumGroupQuota(whole.Pods, least)
 		list = append(list, g.End)
 	}
 	if g.Surplus == 0 {
@@ -40,8 +40,8 @@ func (t *tenancy) elasticEvictions(whole *Victim, members []int32, minimum int) 
 	return append(list, g.Singles...)
 }
 
-// permitsEnd reports whether the pods that may not go alone may go with their whole group.
-func (t *tenancy) permitsEnd(spared []*Victim, running []*Pod, minimum int) bool {
+// priorityRuleAllowsEnd reports whether the pods that may not go alone may go with their whole group.
+func (t *tenancy) priorityRuleAllowsEnd(spared []*Victim, running []*Pod, minimum int) bool {
 	if len(spared) == 0 {
 		return true
 	}
@@ -49,7 +49,7 @@ func (t *tenancy) permitsEnd(spared []*Victim, running []*Pod, minimum int) bool
 	return !since.IsZero() && !slices.ContainsFunc(spared, func(v *Victim) bool {
 		ending := *v
 		ending.GroupStart = since
-		return !t.permits(&ending)
+		return !t.priorityRuleAllows(&ending)
 	})
 }
 
@@ -60,10 +60,10 @@ func runningSince(pods []*Pod, count int) time.Time {
 	return slices.SortedFunc(slices.Values(pods), byStart)[min(count, len(pods))-1].Start
 }
 
-// core returns what the borrowed rule puts back of a group that ends: its required pods, then its most
+// minimumGroupQuota returns what the borrowed rule puts back of a group that ends: its required pods, then its most
 // important ones up to the minimum. For each governed resource that these lack, it also has the most
 // important pod that holds it. Otherwise a launcher without a GPU would decide for its workers.
-func (t *tenancy) core(pods []*Pod, minimum int) []int64 {
+func (t *tenancy) minimumGroupQuota(pods []*Pod, minimum int) []int64 {
 	pods = slices.SortedFunc(slices.Values(pods), func(a, b *Pod) int {
 		byStart := cmp.Compare(startOf(a.Start), startOf(b.Start))
 		byPriority := cmp.Compare(b.Priority, a.Priority)

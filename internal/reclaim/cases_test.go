@@ -72,7 +72,7 @@ func TestLargeElasticGroupShrinksInsteadOfEnding(t *testing.T) {
 	group.End = single(pods)
 	room := evenPodsBlock{posed{plan: plan, all: group.Singles}, map[*reclaim.Eviction]bool{group.End: true}}
 	plan.Take(group.End)
-	search := reclaim.Search{Plan: plan, Cluster: room, Room: room}
+	search := reclaim.Search{Plan: plan, Cluster: room, FitTest: room}
 	search.Minimize()
 	if group.End.Taken() || len(plan.Evictions) != pods/2 {
 		t.Errorf("the group ends: %t, and there are %d evictions; want half of its pods",

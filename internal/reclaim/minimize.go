@@ -19,7 +19,7 @@ const shrinkSteps = 2_000
 func (s *Search) Minimize() {
 	for changed := true; changed; {
 		changed = false
-		list := s.unsettled()
+		list := s.reprievable()
 		s.Cluster.Sort(list)
 		s.spend(len(list))
 		for _, e := range slices.Backward(list) {
@@ -36,8 +36,8 @@ func (s *Search) Minimize() {
 	}
 }
 
-// unsettled returns the evictions that no other member depends on.
-func (s *Search) unsettled() []*Eviction {
+// reprievable returns the evictions that no other member depends on.
+func (s *Search) reprievable() []*Eviction {
 	list := slices.Clone(s.Plan.Evictions)
 	if len(s.settled) == 0 {
 		return list
@@ -63,7 +63,7 @@ func (s *Search) shrink(g *Group) bool {
 	singles := slices.Clone(g.Singles)
 	s.Cluster.Sort(singles)
 	sub := &Search{
-		Plan: s.Plan, Cluster: s.Cluster, Room: s.Room, Nearby: singles, Lacks: s.Lacks, Steps: shrinkSteps,
+		Plan: s.Plan, Cluster: s.Cluster, FitTest: s.FitTest, Nearby: singles, NodeShortfalls: s.NodeShortfalls, Steps: shrinkSteps,
 		missing: s.missing, only: g,
 	}
 	sub.extend()
@@ -73,9 +73,9 @@ func (s *Search) shrink(g *Group) bool {
 	s.Steps -= shrinkSteps - sub.Steps
 	s.Err = cmp.Or(s.Err, sub.Err)
 	if sub.Found {
-		s.adopt(sub.Best)
+		s.setEvictions(sub.Best)
 	}
-	return sub.Found || sub.Cut && s.shrinkByReprieve(singles)
+	return sub.Found || sub.CutShort && s.shrinkByReprieve(singles)
 }
 
 // shrinkByReprieve is shrink for a group with too many sets of pods: it takes them all, and puts
@@ -94,6 +94,6 @@ func (s *Search) shrinkByReprieve(singles []*Eviction) bool {
 	if !s.Plan.Breach().Found() && s.suffices() {
 		return true
 	}
-	s.adopt(before)
+	s.setEvictions(before)
 	return false
 }

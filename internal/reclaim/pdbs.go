@@ -37,8 +37,8 @@ func (s *Search) pdbsAllow(list []*Eviction, frees func(*Eviction) int64, missin
 		offers[i] = pdbbound.Offer{PDB: tightest, Allowed: s.Plan.allowed[tightest], Charges: 1, Amount: frees(e)}
 	}
 	enough := pdbbound.Most(offers) >= missing
-	if !enough && s.Guarded == nil {
-		s.Guarded = slices.Concat(s.Plan.Evictions, guarded)
+	if !enough && s.BlockedByPDB == nil {
+		s.BlockedByPDB = slices.Concat(s.Plan.Evictions, guarded)
 	}
 	return enough
 }
