@@ -37,16 +37,16 @@ type ledger struct {
 
 // balance returns the plan of a domain that it finds this way, or a failed attempt.
 func (s *Search) balance(domain []int32) attempt {
-	l := s.widest()
+	l := s.widestLevel()
 	for _, l.violations = range slices.Compact([]int64{0, l.violations}) {
 		s.mostViolations = l.violations
 		units, owed := s.unitsOf(l)
-		if !s.admit(units, 0, owed) || !s.couldDo(domain) {
+		if !s.admit(units, 0, owed) || !s.mayHaveCapacity(domain) {
 			continue
 		}
 		s.enter(domain)
 		clearings, books := s.clearings()
-		if !books.limits(clearings) || !s.swap(clearings, books) {
+		if !books.limits(clearings) || !s.tabuSearch(clearings, books) {
 			continue
 		}
 		for _, c := range clearings {
@@ -56,7 +56,7 @@ func (s *Search) balance(domain []int32) attempt {
 				}
 			}
 		}
-		a := s.complete(s.movesIn(s.payers(units)), domain, 0)
+		a := s.complete(s.movesIn(s.unitsFreeingQuota(units)), domain, 0)
 		s.reset()
 		if a.deficit == 0 {
 			return a
@@ -70,12 +70,12 @@ func (s *Search) clearings() (list []clearing, books *ledger) {
 	books = &ledger{over: []int64{int64(s.missingSlots())}, weight: []float64{1}}
 	numbers := make(map[int]int)
 	for _, node := range s.domain {
-		gain := s.reach[node] - s.slots[node]
+		gain := s.maxSlots[node] - s.slots[node]
 		if gain <= 0 {
 			continue
 		}
 		for d, amount := range s.problem.Worker {
-			s.need[d] = amount * int64(s.reach[node])
+			s.need[d] = amount * int64(s.maxSlots[node])
 		}
 		_, enough := s.makeRoom(node, s.need, s.problem.Worker, 0)
 		c := clearing{victims: slices.Clone(s.victims), takes: make([]int64, len(books.over))}
@@ -133,8 +133,8 @@ func (b *ledger) exchange(out, in *clearing) {
 	out.chosen, in.chosen = false, true
 }
 
-// swap chooses clearings that overdraw no account, and reports whether it has found such.
-func (s *Search) swap(clearings []clearing, books *ledger) bool {
+// tabuSearch chooses clearings that overdraw no account, and reports whether it has found such.
+func (s *Search) tabuSearch(clearings []clearing, books *ledger) bool {
 	nothing := &clearing{takes: make([]int64, len(books.over))}
 	for i := 0; books.over[0] > 0; i++ {
 		books.exchange(nothing, &clearings[i])
