@@ -10,6 +10,7 @@ import (
 	schedulingv1 "k8s.io/api/scheduling/v1"
 
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
 // highestUserPriority is the highest that a class of users may have.
@@ -85,11 +86,16 @@ var classChecks = []check{
 	},
 	{
 		id: "class-gone", severity: explanation.SeverityWarning,
-		why: "the pods keep their priority, but their controllers cannot create them again: the API server refuses a class that is not there",
+		why: "the pods keep their priority, but the API server refuses their replacements if the pod template names the class",
 		fix: "create the class again, or name another one in the workload",
 		look: func(a *auditor, found func(string, ...string)) {
+			templates := dump.NewTemplates(a.Contents, a.manifest)
 			a.ofClasses(func(name string, pods []*v1.Pod) {
-				if a.classes[name] == nil && !strings.HasPrefix(name, systemPrefix) {
+				pods = slices.DeleteFunc(pods, func(p *v1.Pod) bool {
+					template := templates.Of(p)
+					return template != nil && template.PriorityClassName != name // as with a former default
+				})
+				if len(pods) > 0 && a.classes[name] == nil && !strings.HasPrefix(name, systemPrefix) {
 					found(fmt.Sprintf("%s of PriorityClass %s, which does not exist", plural(len(pods), "pod"), name), objects(pods, pod)...)
 				}
 			})

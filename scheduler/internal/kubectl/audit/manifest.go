@@ -29,7 +29,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	}
 	refusedBefore, errBefore := refusedWorkloads(c, nil, release, wanted)
 	if err := m.ApplyTo(c); err != nil {
-		return nil, err
+		return refusedClass(Run(c, nil, now, wanted), err)
 	}
 	existing, errAfter := refusedWorkloads(c, m, release, wanted)
 	for _, w := range m.Workloads { // rollOut judges these

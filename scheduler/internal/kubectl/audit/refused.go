@@ -1,9 +1,12 @@
 package audit
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
@@ -53,6 +56,33 @@ func addRefused(a *explanation.Audit, refused map[workload.Key]string, err error
 	}
 	slices.SortFunc(found, func(a, b explanation.Finding) int { return strings.Compare(a.Problem, b.Problem) })
 	a.Findings = append(a.Findings, found...)
+}
+
+// refusedClass takes the audit of the cluster and the error of applying a manifest. If the error is
+// about a class and a check has a finding for it, that is the only new finding. Otherwise it stays
+// an error.
+func refusedClass(a *explanation.Audit, err error) (*explanation.Audit, error) {
+	var refusal *dump.ClassRefusal
+	if !errors.As(err, &refusal) {
+		return nil, err
+	}
+	var id string
+	switch c := refusal.Class; {
+	case apierrors.IsForbidden(refusal.Reason): // by admission, which checks nothing else
+		id = "two-global-defaults"
+	case c.Value > highestUserPriority && !strings.HasPrefix(c.Name, systemPrefix):
+		id = "class-in-system-range"
+	default:
+		return nil, err
+	}
+	found := checks[slices.Index(IDs(), id)]
+	a.OnlyNew, a.Known = true, len(a.Findings)
+	a.Findings = []explanation.Finding{{
+		ID: id, Severity: found.severity, Problem: err.Error(), Fix: found.fix,
+		Why: "the API server refuses the class, so applying the manifest fails", Objects: []string{class(refusal.Class)},
+	}}
+	a.Warnings = append(a.Warnings, "the rest of the manifest was not checked, because it may depend on that class")
+	return a, nil
 }
 
 func refusedFinding(key workload.Key, refusal string) explanation.Finding {

@@ -77,7 +77,7 @@ func (a *application) setSurroundings(w *Workload) {
 	}
 	for _, d := range unmet {
 		if w.Lacks == "" && !a.hasSignOf(d.identity) {
-			a.unseen = append(a.unseen, fmt.Sprintf("%s is assumed to find %s %s from an earlier release, but nothing "+
+			a.assumptions = append(a.assumptions, fmt.Sprintf("%s is assumed to find %s %s from an earlier release, but nothing "+
 				"in the input uses it; if it is new, the pods do not start", w, d.kind, d.name))
 		}
 	}
