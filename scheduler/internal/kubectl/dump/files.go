@@ -20,6 +20,7 @@ const standardInput = "-"
 type loader struct {
 	scanner   scanner // copied for each source
 	recursive bool
+	manifest  bool // a dump may lie beside a kustomization, but a manifest may not
 	stdin     io.Reader
 	contents  *Contents
 	visited   map[string]bool // directories, with links resolved
@@ -74,6 +75,9 @@ func (l *loader) directory(dir string) (files int, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return 0, err
+	}
+	if l.manifest && slices.ContainsFunc(entries, isKustomization) {
+		return 0, fmt.Errorf("%s: %w", dir, errKustomization(dir))
 	}
 	for _, entry := range entries {
 		path, n := filepath.Join(dir, entry.Name()), 0
