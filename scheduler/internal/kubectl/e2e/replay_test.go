@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -26,6 +27,10 @@ func ask[T any](t *testing.T, args ...string) *T {
 		t.Fatalf("%v: %v: %s", args, err, &errOut)
 	}
 	return answer
+}
+
+func exitCode(t *testing.T, args ...string) int {
+	return command.Run(t.Context(), args, genericiooptions.IOStreams{Out: io.Discard, ErrOut: io.Discard})
 }
 
 func tempFile(t *testing.T, content string) string {
@@ -70,6 +75,11 @@ func forecast(t *testing.T, r *recording, source ...string) prediction {
 	args := with("explain")
 	if q.Manifest == "" {
 		args = append(args, "--all-pending")
+	}
+	if q.Manifest != "" {
+		if explained, simulated := exitCode(t, args...), exitCode(t, with("simulate")...); explained != simulated {
+			t.Errorf("explain exits with %d, and simulate with %d", explained, simulated)
+		}
 	}
 	list := ask[explanation.List](t, args...)
 	if list.Kind == explanation.Kind {

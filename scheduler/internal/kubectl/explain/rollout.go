@@ -1,12 +1,14 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 	"example.com/preemption/simulate"
 )
 
@@ -53,6 +55,33 @@ func (r rollout) deleteByHand(pod *preemption.Pod) string {
 		return ""
 	}
 	return fmt.Sprintf("pod %s has the old template, and %s: delete it by hand (kubectl delete pod %[1]s -n %[3]s)", pod.Name, why, pod.Namespace)
+}
+
+// noteRefusedUpdates warns if admission refuses the new pod of a workload that never gets to create
+// it, because an old pod stays pending in its place.
+func noteRefusedUpdates(s *situation.Situation, plan *workload.Plan, r *simulate.Report) error {
+	for _, a := range plan.Applied {
+		roll := rolloutOf(s, r.Cluster(), a.Workload)
+		i := slices.IndexFunc(roll.old, func(p *preemption.Pod) bool { return p.NodeName == "" })
+		if i < 0 || !a.Ordered && !a.Update.Paused {
+			continue
+		}
+		ledger, err := s.NewLedger()
+		if err != nil {
+			return err
+		}
+		if err := ledger.Remove(roll.old[i]); err != nil {
+			return err
+		}
+		_, refusal, err := ledger.Create(a.Sample)
+		if err != nil {
+			return err
+		}
+		if refusal = cmp.Or(plan.Refusal(a.Sample), refusal); refusal != "" {
+			s.Note("even if pod %s is deleted, a pod of the new template would be refused: %s", roll.old[i], refusal)
+		}
+	}
+	return nil
 }
 
 // surges reports whether the rollout keeps old pods running until this new one is ready.

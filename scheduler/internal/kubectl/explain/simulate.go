@@ -37,6 +37,9 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	if err != nil {
 		return nil, err
 	}
+	if err := noteRefusedUpdates(s, plan, r); err != nil {
+		return nil, err
+	}
 	why, err := causes(ctx, s, m.Ledger, r)
 	if err != nil {
 		return nil, err

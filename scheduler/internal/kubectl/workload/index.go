@@ -40,6 +40,7 @@ type Index struct {
 	keys      []Key // of the workloads with pods, in the order of the input
 	// partial marks workloads with pods that take no part, which must not be created again.
 	partial  map[Key]bool
+	untried  map[Key][]*preemption.Pod // pending pods that the scheduler does not try
 	failures map[Key]failure
 	invalid  map[Key]string // why admission refuses a stored template, once that has been tried
 	lacking  map[Key]string // which of the manifest's objects a workload's pods do not find
@@ -51,6 +52,7 @@ type Index struct {
 func NewIndex(s *situation.Situation) *Index {
 	x := &Index{situation: s, objects: map[Key]metav1.Object{}, pods: map[Key][]*preemption.Pod{}, partial: map[Key]bool{}}
 	x.failures, x.invalid, x.lacking = map[Key]failure{}, map[Key]string{}, map[Key]string{}
+	x.untried = map[Key][]*preemption.Pod{}
 	x.descendants = sync.OnceValue(x.findDescendants)
 	c := s.Contents
 	x.workloads = map[Key]*dump.Workload{}
@@ -62,7 +64,7 @@ func NewIndex(s *situation.Situation) *Index {
 		switch key := x.KeyOf(p); {
 		case key.Kind == "Pod":
 		case p.NodeName == "" && s.NotTried(p) != "":
-			x.partial[key] = true
+			x.partial[key], x.untried[key] = true, append(x.untried[key], p)
 		default:
 			if x.pods[key] == nil {
 				x.keys = append(x.keys, key)
