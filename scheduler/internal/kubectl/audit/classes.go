@@ -48,7 +48,7 @@ var classChecks = []check{
 	{
 		id: "no-global-default", severity: explanation.SeverityInfo,
 		why: "pods that name no class get priority 0: anything with a class of its own evicts them, and they evict nothing",
-		fix: "create a PriorityClass with globalDefault: true and the value that ordinary pods should have; running pods keep theirs",
+		fix: "create a PriorityClass with globalDefault: true and the value that ordinary pods should have; running pods keep priority 0, so with a positive value every new ordinary pod may evict them until they are restarted",
 		look: func(a *auditor, found func(string, ...string)) {
 			own := slices.ContainsFunc(a.Cluster.PriorityClasses, func(c *schedulingv1.PriorityClass) bool { return !ofPlatform(c.Name) })
 			if own && !slices.ContainsFunc(a.Cluster.PriorityClasses, func(c *schedulingv1.PriorityClass) bool { return c.GlobalDefault }) {
@@ -58,7 +58,7 @@ var classChecks = []check{
 	},
 	{
 		id: "class-in-system-range", severity: explanation.SeverityWarning,
-		why: "such pods evict those that keep nodes and the cluster running",
+		why: "the API server refuses such a class, so the pods that name it are not created",
 		fix: "give the class a value of at most 1000000000; values above are for system-cluster-critical and system-node-critical",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, c := range a.Cluster.PriorityClasses {

@@ -10,6 +10,7 @@ import (
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 )
 
 var podChecks = []check{
@@ -26,7 +27,7 @@ var podChecks = []check{
 				ordinary := a.ordinary()
 				if a.priority[p] > ordinary && a.priority[p] <= highestUserPriority && p.Spec.NodeName != "" &&
 					len(a.siblings[controllerKey(p.Namespace, o)]) == 1 && len(a.budgets[p]) == 0 {
-					found(fmt.Sprintf("%s %s/%s has one pod, of priority %d, and no budget", o.Kind, p.Namespace, o.Name, a.priority[p]), pod(p))
+					found(fmt.Sprintf("%s has one pod, of priority %d, and no budget", workload.ControllerName(p), a.priority[p]), pod(p))
 				}
 			}
 		},

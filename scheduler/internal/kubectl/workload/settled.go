@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -59,4 +61,22 @@ func bound(p *preemption.Pod, name string) *v1.Pod {
 	object := *kube.PodOf(p)
 	object.Name, object.Spec.NodeName, object.Spec.Priority = name, "<any>", &p.Priority
 	return &object
+}
+
+// ControllerName names the controller of a pod that has one. A ReplicaSet that a manifest has yet
+// to create goes by the name of its Deployment or Rollout.
+func ControllerName(p *v1.Pod) string {
+	owner := metav1.GetControllerOfNoCopy(p)
+	key := keyOf(p.Namespace, owner.Kind, owner.Name)
+	for _, kind := range throughReplicaSets {
+		if p.Labels[revisionLabels[kind]] != newRevision {
+			continue
+		}
+		name, isNew := strings.CutSuffix(owner.Name, "-"+newRevision)
+		if i := strings.LastIndexByte(name, '-'); !isNew && i > 0 { // Settled has kept the old ReplicaSet
+			name = name[:i]
+		}
+		key = keyOf(p.Namespace, kind, name)
+	}
+	return key.String()
 }
