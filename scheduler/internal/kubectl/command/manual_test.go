@@ -15,7 +15,8 @@ import (
 // prompt matches a command of the manual, with all lines up to the next command or the block's end.
 var prompt = regexp.MustCompile("(?m)^\\$ (.*)\n((?:[^$`\n].*\n|\n)*)")
 
-// The runs that the manual shows are real ones, with the files that it shows by cat.
+// The runs that the manual shows are real ones, with the files that it shows by cat and a dump
+// of past preemptions.
 func TestManualExample(t *testing.T) {
 	file, err := filepath.Abs(docsFile)
 	if err != nil {
@@ -25,7 +26,14 @@ func TestManualExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	past, err := os.ReadFile("testdata/past.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
 	t.Chdir(t.TempDir())
+	if err := os.WriteFile("dump.yaml", past, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	t.Setenv("COLUMNS", "116")
 	var codes []int
 	fresh := prompt.ReplaceAllFunc(manual, func(shown []byte) []byte {
@@ -42,7 +50,7 @@ func TestManualExample(t *testing.T) {
 		codes = append(codes, Run(t.Context(), args, genericiooptions.IOStreams{Out: screen, ErrOut: screen}))
 		return screen.Bytes()
 	})
-	if diff := cmp.Diff([]int{ExitYes, ExitNo, ExitNo, ExitNo}, codes); diff != "" {
+	if diff := cmp.Diff([]int{ExitNo, ExitYes, ExitNo}, codes); diff != "" {
 		t.Errorf("exit codes (-want +got):\n%s", diff)
 	}
 	if *update {
