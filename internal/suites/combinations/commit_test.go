@@ -44,6 +44,14 @@ func TestCommitDoesNotBringBackADeletedPreemptor(t *testing.T) {
 				if !errors.Is(err, preemption.ErrStale) || c.Pod(train.Namespace, train.Name) != nil || c.Pod(batch.Namespace, batch.Name) != batch {
 					t.Errorf("%s: the error is %v, want ErrStale and an unchanged cluster", way, err)
 				}
+
+				// A finalizer keeps the deleted pod in the cluster.
+				if err := c.AddPod(deleted(0, train.Clone())); err != nil {
+					t.Fatal(err)
+				}
+				if err := commit(c); !errors.Is(err, preemption.ErrStale) {
+					t.Errorf("%s: the error for a terminating preemptor is %v, want ErrStale", way, err)
+				}
 			}
 		}
 	}
