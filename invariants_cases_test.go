@@ -1,8 +1,11 @@
 package preemption_test
 
 import (
+	"cmp"
 	"flag"
+	"fmt"
 	"log"
+	"math"
 	"slices"
 	"testing"
 
@@ -223,4 +226,54 @@ func checkOverdrawn(t *rapid.T, c naive.Case, soFar []*preemption.Victim, v pree
 			t.Fatalf("%v is wrongly said to violate %v, among %v", v.Victim, pdb, v.Budgets)
 		}
 	}
+}
+
+// An outlinedNode lacks CPU and memory. Its candidate, if it has one, frees enough of both.
+type outlinedNode struct {
+	cpu, memory int64
+	pods        []*preemption.Pod
+	candidate   *preemption.Candidate
+}
+
+func (n outlinedNode) outline(o *preemption.Outline) {
+	o.Lacks(n.cpu, n.memory)
+	for _, p := range n.pods {
+		o.Add(p.Priority, p.Start, p.Requests[preemption.CPU], p.Requests[preemption.Memory])
+	}
+}
+
+// drawOutlinedNodes draws nodes with many ties, extreme priorities, and amounts whose sums would overflow.
+func drawOutlinedNodes(t *rapid.T) []outlinedNode {
+	unit := draw.Pick[int64](t, "unit", 1, math.MaxInt64/6)
+	amount := func(least, most int64) int64 { return unit * rapid.Int64Range(least, most).Draw(t, "amount") }
+	priorities := draw.Pick(t, "priorities", []int32{0}, []int32{1, 2, 3}, []int32{math.MinInt32, -1, 0, math.MaxInt32})
+	drawPod := func(name string) *preemption.Pod {
+		return &preemption.Pod{Name: name, Priority: draw.Pick(t, "priority", priorities...), Start: draw.Start(t),
+			Requests: preemption.Resources{preemption.CPU: amount(0, 4), preemption.Memory: amount(0, 4)}}
+	}
+	nodes := make([]outlinedNode, 12)
+	for i := range nodes {
+		n := &nodes[i]
+		n.cpu, n.memory = amount(0, 6), amount(-1, 6)
+		var evicted []*preemption.Pod
+		cpu, memory := n.cpu/unit, n.memory/unit
+		for j := range 5 {
+			p := drawPod(fmt.Sprint(i, "-", j))
+			n.pods = append(n.pods, p)
+			if cpu > 0 || memory > 0 {
+				evicted = append(evicted, p)
+				cpu -= p.Requests[preemption.CPU] / unit
+				memory -= p.Requests[preemption.Memory] / unit
+			}
+		}
+		if cpu > 0 || memory > 0 || draw.OneIn(t, 10, "a filter refuses") {
+			continue
+		}
+		if draw.OneIn(t, 10, "a group's member on another node") {
+			evicted = append(evicted, drawPod("elsewhere"))
+		}
+		slices.SortFunc(evicted, func(a, b *preemption.Pod) int { return cmp.Compare(b.Priority, a.Priority) })
+		n.candidate = &preemption.Candidate{Victims: []*preemption.Victim{{Pods: evicted}}, Violations: draw.Pick(t, "violations", 0, 0, 0, 0, 1)}
+	}
+	return nodes
 }
