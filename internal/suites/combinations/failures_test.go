@@ -3,6 +3,7 @@ package combinations
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"example.com/preemption"
@@ -96,6 +97,33 @@ func TestPodThatFitsElsewhereIsNotHeldUpByAFailure(t *testing.T) {
 		for way, decide := range fixture.BothWays(e) {
 			if r, err := decide(t.Context(), c, pod("train", "", "", 100, gpus(8))); err != nil || r.Outcome != preemption.OutcomeFits {
 				t.Errorf("%s: the result is %+v and the error %v, want a fit", way, r, err)
+			}
+		}
+	})
+}
+
+// refusing returns a custom filter that keeps every pod off these nodes. It is no NodeFilter, so no search sees that.
+func refusing(nodes ...string) preemption.Filter {
+	return preemption.PodsFilter("Refusing", true, func(_ *preemption.Pod, n *preemption.Node, _ []*preemption.Pod) preemption.Status {
+		if slices.Contains(nodes, n.Name) {
+			return preemption.Status{Code: preemption.Unschedulable}
+		}
+		return preemption.Status{}
+	})
+}
+
+func TestFailureOnANodeThatAnotherFilterRefusesCostsOnlyThatNode(t *testing.T) {
+	s := state{Nodes: machines("empty", "next"), Pods: list(pod("low", "", "next", 2, gpus(8)))}
+	eachWayToFail(t, s, "empty", stepsAsItIs, func(t *testing.T, e *preemption.Evaluator, c *preemption.Cluster) {
+		for place, filters := range map[string][]preemption.Filter{
+			"before": slices.Concat(list(refusing("empty")), e.Filters),
+			"after":  slices.Concat(e.Filters, list(refusing("empty"))),
+			"nested": list(preemption.All(preemption.All(e.Filters...), refusing("empty"))),
+		} {
+			for way, decide := range fixture.BothWays(&preemption.Evaluator{Filters: filters}) {
+				if r, err := decide(t.Context(), c, pod("train", "", "", 100, gpus(8))); err != nil || fmt.Sprint(r.Delete) != "[ns/low]" {
+					t.Errorf("%s, %s: the result is %+v and the error %v, want low evicted", place, way, r, err)
+				}
 			}
 		}
 	})
