@@ -92,3 +92,39 @@ func TestGangThatFitsEvictsNobody(t *testing.T) {
 		})
 	}
 }
+
+// The workers need every usable empty node, so the launcher has to go beside a notebook. The other empty nodes are
+// refused by a custom filter, or have been cleared for a nominee.
+func TestGangThatFitsKeepsOffRefusedAndNominatedNodes(t *testing.T) {
+	for seed := range uint64(testsize.Of(40, 400)) {
+		r := rand.New(rand.NewPCG(seed, 88))
+		s, workers := state{Nodes: manyMachines(list(8, 16, 32, 100)[r.IntN(4)], 8), CustomGroups: true}, 0
+		var refused []string
+		for i, role := range r.Perm(len(s.Nodes)) {
+			switch name := s.Nodes[i].Name; {
+			case role%8 == 0 && seed%3 != 0:
+				refused = append(refused, name)
+			case role%8 == 1 && seed%3 != 1:
+				nominee := pod("for-"+name, "", "", 50, size(8, 90))
+				nominee.NominatedNode = name
+				s.Pods = append(s.Pods, nominee)
+			case role%8 < 4:
+				s.Pods = append(s.Pods, pod("on-"+name, "", name, 0, size(1, 8)))
+			default:
+				workers++
+			}
+		}
+		e, c := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), refusing(refused...))}, cluster(t, s)
+		for _, planner := range bothPlanners {
+			result, err := e.PreemptGroup(t.Context(), c, withLauncher(size(0, 8), size(8, 90), workers), planner)
+			if err != nil || result.Outcome != preemption.OutcomeFits {
+				t.Fatalf("seed %d, %T: the result is %+v and the error %v, want a fit", seed, planner, result, err)
+			}
+			for _, a := range result.Assignments {
+				if len(c.NominatedTo(a.Node.Name)) > 0 {
+					t.Errorf("seed %d, %T: %s takes the node %s of a nominee", seed, planner, a.Pod, a.Node)
+				}
+			}
+		}
+	}
+}
