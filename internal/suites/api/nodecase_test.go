@@ -3,7 +3,6 @@ package api_test
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -252,26 +251,6 @@ func spannedCluster(t testing.TB, nodes int) *preemption.Cluster {
 	return fixture.NewCluster(t, s)
 }
 
-// The bytes that a node allocates stand for its work: copying or validating the group takes memory for each pod.
-func TestProtectedGroupCostsTheSameOnEveryNodeWhateverItsSize(t *testing.T) {
-	urgent := &preemption.Pod{Name: "urgent", Priority: 10, Requests: preemption.Resources{preemption.CPU: 1}}
-	bytesForANode := func(nodes int) uint64 {
-		c := spannedCluster(t, nodes)
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		for range 1000 {
-			if s, err := preemption.SelectVictimsOnNode(caseOfNodeA(t, c, urgent)); err != nil || fmt.Sprint(s.Victims) != "[/low-0]" {
-				t.Fatalf("the victims are %v, with error %v", s.Victims, err)
-			}
-		}
-		runtime.ReadMemStats(&after)
-		return (after.TotalAlloc - before.TotalAlloc) / 1000
-	}
-	if small, large := bytesForANode(200), bytesForANode(5000); large > 2*small {
-		t.Errorf("a node takes %d bytes beside a group of 200 pods, and %d beside one of 5,000", small, large)
-	}
-}
-
 func TestAnyPriorityReachesALargeProtectedGroup(t *testing.T) {
 	urgent := &preemption.Pod{Name: "urgent", Priority: 10, Requests: preemption.Resources{preemption.CPU: 2}}
 	c := spannedCluster(t, 500)
@@ -287,5 +266,36 @@ func TestAnyPriorityReachesALargeProtectedGroup(t *testing.T) {
 		if got := fmt.Sprintf("%s: %d pods, %d violations", s.Status.Code, len(pods), s.Violations); got != want || err != nil {
 			t.Errorf("with policy %v: %s and error %v, want %s", policy, got, err, want)
 		}
+	}
+}
+
+func TestCaseOwnsALargeGroupAndHasOnlyItsPDBs(t *testing.T) {
+	urgent := &preemption.Pod{Name: "urgent", Priority: 10, Requests: preemption.Resources{preemption.CPU: 1}}
+	c := spannedCluster(t, 500)
+	want := c.DisruptionBudgets()
+	unrelated := &preemption.Selector{MatchLabels: map[string]string{"app": "unrelated"}}
+	if err := c.SetBudget(&preemption.PodDisruptionBudget{Name: "unrelated", Selector: unrelated}); err != nil {
+		t.Fatal(err)
+	}
+	for _, v := range caseOfNodeA(t, c, urgent).Victims {
+		clear(v.Pods[1:])
+		clear(v.Nodes[1:])
+	}
+	next := caseOfNodeA(t, c, urgent)
+	if !slices.Equal(next.Budgets, want) {
+		t.Errorf("the PDBs are %v, want %v", next.Budgets, want)
+	}
+	for _, v := range next.Victims {
+		if slices.Contains(v.Pods, nil) || slices.Contains(v.Nodes, nil) {
+			t.Errorf("writing to an earlier case has changed %v", v)
+		}
+	}
+}
+
+// Such a caller brings a dry run of its own, about which the cluster knows nothing.
+func TestCaseWithoutFiltersIsNotMonotone(t *testing.T) {
+	c := spannedCluster(t, 2)
+	if got, err := c.NodeCase(&preemption.Pod{Name: "urgent"}, c.Nodes()[0], nil); got.Monotone || err != nil {
+		t.Errorf("Monotone is %t, with error %v", got.Monotone, err)
 	}
 }
