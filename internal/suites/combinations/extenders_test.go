@@ -107,3 +107,17 @@ func TestExtenderWithoutProcessIsAnError(t *testing.T) {
 	s, _, _ := besideADatabase(nil)
 	wantDecision(t, "nil", preemption.Evaluator{Extenders: list(preemption.Extender{Ignorable: true})}, s, "Extenders[0].Process is nil")
 }
+
+func TestExtenderCannotSplitAnAtomicGroup(t *testing.T) {
+	for _, queues := range withAndWithoutTenants {
+		s, _, db := besideADatabase(queues)
+		replica := pod("replica", "", "b", 20, gpus(0))
+		inGroup("db", db, replica)
+		s.Pods, s.PodGroups = append(s.Pods, replica), list(group("db", 0))
+		wantDecision(t, "a part", preemption.Evaluator{Extenders: adding(false, db)}, s, "[ns/web] 0 true")
+		wantDecision(t, "the whole", preemption.Evaluator{Extenders: adding(false, db, replica)}, s, "[ns/batch ns/db ns/replica] 0 true")
+		replica.Termination = preemption.TerminatingOther
+		wantDecision(t, "all that runs", preemption.Evaluator{Extenders: adding(false, db)}, s, "[ns/batch ns/db] 0 true")
+		wantDecision(t, "nothing that runs", preemption.Evaluator{Extenders: adding(false, replica)}, s, "[ns/batch] 0 true")
+	}
+}
