@@ -40,9 +40,18 @@ func drawCase(t *rapid.T) naive.Case {
 // A selection is what SelectVictimsOnNode has selected on one node of a case.
 type selection struct {
 	naive.Case
-	eligible func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool
-	node     *preemption.Node
-	victims  []*preemption.Victim
+	eligible   func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool
+	node       *preemption.Node
+	victims    []*preemption.Victim
+	violations int
+}
+
+// potentialVictims returns all that the preemptor may evict on the node, the most important first.
+func (s selection) potentialVictims() []*preemption.Victim {
+	return naive.MostImportantFirst(naive.Filtered(s.VictimsOn(s.node), func(v *preemption.Victim) bool {
+		spares := func(n *preemption.Node) bool { return s.eligible != nil && !s.eligible(s.Preemptor, v, n) }
+		return v.Priority < s.Preemptor.Priority && !slices.ContainsFunc(v.Nodes, spares)
+	}))
 }
 
 // podsLeft returns the pods that stay on the node if these victims are evicted.
@@ -72,7 +81,7 @@ func checkSelections(t *testing.T, check func(*rapid.T, selection), policies ...
 			c.BudgetPolicy, c.Eligible, c.Monotone = policy, s.eligible, searches
 			selected := selectOn(t, c)
 			if selected.Status.Fits() {
-				s.node, s.victims = node, selected.Victims
+				s.node, s.victims, s.violations = node, selected.Victims, selected.Violations
 				evictions += len(s.victims)
 				check(t, s)
 			}
@@ -136,6 +145,7 @@ func rivalOf(p *preemption.Pod, name string, priority int32) *preemption.Pod {
 type effect struct {
 	Outcome    preemption.Outcome
 	Nomination preemption.Nomination
+	InCluster  bool
 	Node       *preemption.Node
 	Victims    []*preemption.Victim
 	Violations int
@@ -146,11 +156,8 @@ type effect struct {
 
 func effectOf(r *preemption.Result, after *preemption.Cluster) effect {
 	e := effect{
-		Outcome: r.Outcome, Nomination: r.Nomination, Victims: r.Victims, Violations: r.Violations,
+		Outcome: r.Outcome, Nomination: r.Nomination, InCluster: r.PreemptorInCluster, Node: r.Node, Victims: r.Victims, Violations: r.Violations,
 		Delete: append([]*preemption.Pod(nil), r.Delete...), Pods: map[string][]*preemption.Pod{}, PDBs: after.DisruptionBudgets(),
-	}
-	if r.Outcome != preemption.OutcomeFits { // among feasible nodes the loop names the first, and Preempt the best
-		e.Node = r.Node
 	}
 	for _, n := range after.Nodes() {
 		e.Pods[n.Name] = slices.Concat(after.PodsOn(n), after.NominatedTo(n.Name))
@@ -158,15 +165,13 @@ func effectOf(r *preemption.Result, after *preemption.Cluster) effect {
 	return e
 }
 
-func bind(t *rapid.T, p *preemption.Pod, n *preemption.Node, clusters ...*preemption.Cluster) {
+func bind(t *rapid.T, p *preemption.Pod, n *preemption.Node, c *preemption.Cluster) {
 	bound := p.Clone()
 	bound.NodeName, bound.NominatedNode = n.Name, ""
-	for _, c := range clusters {
-		if c.Pod(p.Namespace, p.Name) != nil {
-			must(t, c.RemovePod(p.Namespace, p.Name))
-		}
-		must(t, c.AddPod(bound))
+	if c.Pod(p.Namespace, p.Name) != nil {
+		must(t, c.RemovePod(p.Namespace, p.Name))
 	}
+	must(t, c.AddPod(bound))
 }
 
 func removeTerminatingPods(t *rapid.T, clusters ...*preemption.Cluster) {

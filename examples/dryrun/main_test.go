@@ -16,10 +16,10 @@ func Example() {
 	// once it is gone: fits on b, victims []
 }
 
-// The selection fails on node a, which lists its pod twice.
+// The selection fails on node a, which looks cheaper but lists its pod twice.
 func TestFailedDryRunCostsOnlyItsNode(t *testing.T) {
 	one := preemption.Resources{gpu: 1}
-	twice, other := &preemption.Pod{Name: "twice", Requests: one}, &preemption.Pod{Name: "other", Requests: one}
+	twice, other := &preemption.Pod{Name: "twice", Priority: -1, Requests: one}, &preemption.Pod{Name: "other", Requests: one}
 	nodes := []node{
 		{Node: &preemption.Node{Name: "a", Allocatable: one}, pods: []*preemption.Pod{twice, twice}},
 		{Node: &preemption.Node{Name: "b", Allocatable: one}, pods: []*preemption.Pod{other}},
@@ -30,5 +30,18 @@ func TestFailedDryRunCostsOnlyItsNode(t *testing.T) {
 	}
 	if _, _, err := preempt(pending, nodes[:1], nil); err == nil {
 		t.Error("no node is a candidate, but the failure is not returned")
+	}
+}
+
+// Both nodes have been cleared. If high took node a, low would have to evict again.
+func TestPodGoesToItsNominatedNode(t *testing.T) {
+	high, low := pod("high", "", 1000, 2), pod("low", "", 500, 4)
+	high.NominatedNode, low.NominatedNode = "b", "a"
+	nodes := []node{
+		{Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 4}}, nominated: []*preemption.Pod{low}},
+		{Node: &preemption.Node{Name: "b", Allocatable: preemption.Resources{gpu: 2}}, nominated: []*preemption.Pod{high}},
+	}
+	if outcome, c, err := preempt(high, nodes, nil); err != nil || outcome != preemption.OutcomeFits || c.Node.Name != "b" {
+		t.Errorf("the outcome is %s with %+v and error %v, want a fit on b", outcome, c, err)
 	}
 }
