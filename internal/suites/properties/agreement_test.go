@@ -14,7 +14,7 @@ import (
 )
 
 // sameVictims compares victims by what callers see of them.
-var sameVictims = cmp.Options{cmpopts.EquateEmpty(), cmp.AllowUnexported(preemption.Result{})}
+var sameVictims = cmp.Options{cmpopts.EquateEmpty()}
 
 // Preempt decides what Examine decides, in every field but for how often filters
 // were run, also with a caller's filters and criteria. Where a filter fails it may
@@ -195,8 +195,11 @@ func TestComposedProperty(t *testing.T) {
 		}
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
+		if flaky := new(preemption.FilterError); errors.As(err, &flaky) && flaky.Filter == "Flaky" {
+			t.Skip("the drawn filter has failed") // rapid draws another case, and fails if it finds too few
+		}
 		if err != nil {
-			return
+			t.Fatal(err)
 		}
 		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
 		prepared, err := preemption.All(e.Filters...).Prepare(s.Preemptor, c)
@@ -268,7 +271,7 @@ func TestRemovedProperty(t *testing.T) {
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
 		if err != nil {
-			return
+			t.Fatal(err)
 		}
 		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
 		for i := range x.Nodes {

@@ -17,7 +17,7 @@ func forEachCandidate(t *testing.T, f func(t *rapid.T, w twin, r *preemption.Nod
 		e, w := drawEvaluator(t, s)
 		x, err := e.Examine(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
 		if err != nil {
-			return
+			t.Fatal(err)
 		}
 		for i := range x.Nodes {
 			if x.Nodes[i].Candidate != nil {

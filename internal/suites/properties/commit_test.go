@@ -26,7 +26,7 @@ func TestCommitProperty(t *testing.T) {
 		before := c.State()
 		r, err := (&preemption.Evaluator{}).Preempt(t.Context(), c, s.Preemptor)
 		if err != nil {
-			return
+			t.Fatal(err)
 		}
 		outcomes[r.Outcome]++
 		k := c.Clone()
@@ -67,7 +67,7 @@ func TestCommitGroupProperty(t *testing.T) {
 		c := newCluster(t, s.ClusterState)
 		r, err := (&preemption.Evaluator{}).PreemptGroup(t.Context(), c, g, preemption.BestPlacement{})
 		if err != nil {
-			return
+			t.Fatal(err)
 		}
 		outcomes[r.Outcome]++
 		if err := c.CommitGroup(r); err != nil {
@@ -195,7 +195,10 @@ func TestStaleCommitProperty(t *testing.T) {
 		s := draw.Case(t)
 		c := newCluster(t, s.ClusterState)
 		r, err := (&preemption.Evaluator{}).Preempt(t.Context(), c, s.Preemptor)
-		if err != nil || r.Outcome != preemption.OutcomePreempt {
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Outcome != preemption.OutcomePreempt {
 			return
 		}
 		m := &ledgerOfUpdates{cluster: c, state: s.ClusterState}

@@ -121,7 +121,7 @@ func TestFailingFiltersProperty(t *testing.T) {
 			met++
 		}
 		x, errX := e.Examine(t.Context(), c, s.Preemptor)
-		if (err != nil) != (errX != nil) {
+		if (err != nil) != (errX != nil) || err != nil && failed.count == 0 {
 			t.Fatalf("after %d failures Preempt returns error %v, Examine %v", failed.count, err, errX)
 		}
 		if err != nil {

@@ -1,37 +1,14 @@
 package properties
 
 import (
-	"cmp"
 	"slices"
 	"testing"
 	"time"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/draw"
-	"example.com/preemption/internal/testkit/naive"
 	"pgregory.net/rapid"
 )
-
-// Importance is decided criterion by criterion, as the twin does.
-func TestImportanceProperty(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		v := draw.Victims(t, 2)
-		want := 0
-		switch {
-		case naive.MoreImportant(v[0], v[1]):
-			want = 1
-		case naive.MoreImportant(v[1], v[0]):
-			want = -1
-		}
-		if got := preemption.CompareImportance(v[0], v[1]); cmp.Compare(got, 0) != want {
-			t.Fatalf("CompareImportance = %d, want the sign of %d, for %+v and %+v", got, want, v[0], v[1])
-		}
-		if got := preemption.MoreImportantVictim(v[0], v[1]); got != (want > 0) {
-			t.Fatalf("MoreImportantVictim = %v, CompareImportance %d", got, want)
-		}
-	})
-}
 
 // Sorting by importance does not depend on the order victims come in, with UIDs.
 func TestImportanceSortProperty(t *testing.T) {

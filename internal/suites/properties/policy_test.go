@@ -337,7 +337,7 @@ func TestBestIsNoWorseThanReprieve(t *testing.T) {
 		x, err := e.Examine(context.Background(), c, s.Preemptor)
 		y, err2 := reprieve.Examine(context.Background(), c, s.Preemptor)
 		if err != nil || err2 != nil {
-			return
+			t.Fatal(err, err2)
 		}
 		for i := range x.Nodes {
 			a, b := x.Nodes[i].Candidate, y.Nodes[i].Candidate

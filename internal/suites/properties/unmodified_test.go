@@ -78,7 +78,7 @@ func TestResultOutlivesUpdatesProperty(t *testing.T) {
 		c := newCluster(t, s.ClusterState)
 		x, err := (&preemption.Evaluator{}).Examine(t.Context(), c, s.Preemptor)
 		if err != nil {
-			return
+			t.Fatal(err)
 		}
 		words := func() (lines []string) {
 			lines = append(lines, x.Message(), x.Explain())
