@@ -30,7 +30,7 @@ func TestAgreementProperty(t *testing.T) {
 		x, errExamine := e.Examine(t.Context(), c, s.Preemptor)
 		r, errPreempt := e.Preempt(t.Context(), c, s.Preemptor)
 		if errPreempt != nil {
-			if errExamine == nil || errExamine.Error() != errPreempt.Error() {
+			if errExamine == nil || errExamine.Error() != errPreempt.Error() || !isOfFlakyFilter(errPreempt) {
 				t.Fatalf("Examine: %v, Preempt: %v", errExamine, errPreempt)
 			}
 			return
@@ -52,6 +52,11 @@ func TestAgreementProperty(t *testing.T) {
 			checkResult(t, c, s, e, r)
 		}
 	})
+}
+
+func isOfFlakyFilter(err error) bool {
+	var failure *preemption.FilterError
+	return errors.As(err, &failure) && failure.Filter == flaky{}.Name()
 }
 
 // failures returns the names of the nodes on which a step failed.
@@ -195,7 +200,7 @@ func TestComposedProperty(t *testing.T) {
 		}
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
-		if flaky := new(preemption.FilterError); errors.As(err, &flaky) && flaky.Filter == "Flaky" {
+		if isOfFlakyFilter(err) {
 			t.Skip("the drawn filter has failed") // rapid draws another case, and fails if it finds too few
 		}
 		if err != nil {

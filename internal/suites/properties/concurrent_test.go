@@ -23,13 +23,15 @@ func TestConcurrentQueriesProperty(t *testing.T) {
 			if i%2 == 0 {
 				r, err := e.Preempt(t.Context(), c, p)
 				if err != nil {
-					return verdict{Reason: err.Error()}
+					t.Error(err)
+					return verdict{}
 				}
 				return verdictOfResult(r)
 			}
 			x, err := e.Examine(t.Context(), c, p)
 			if err != nil {
-				return verdict{Reason: err.Error()}
+				t.Error(err)
+				return verdict{}
 			}
 			return verdictOf(x)
 		}

@@ -16,12 +16,12 @@ import (
 func decide(t *rapid.T, e *preemption.Evaluator, s naive.Case) verdict {
 	x, err := e.Examine(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
 	if err != nil {
-		return verdict{Outcome: "error", Reason: err.Error()}
+		t.Fatal(err)
 	}
 	return verdictOf(x)
 }
 
-// The number of workers changes nothing, errors and sampling included.
+// The number of workers changes nothing, sampling included.
 func TestWorkersProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -50,9 +50,6 @@ func TestIrrelevantNodeProperty(t *testing.T) {
 		x.Statuses = naive.Filtered(x.Statuses, func(s string) bool {
 			return !strings.HasPrefix(s, "irrelevant TaintToleration UnschedulableAndUnresolvable: node(s) had untolerated taint")
 		})
-		if want.Outcome == "error" && x.Outcome == "error" {
-			return // names differ in the text of errors
-		}
 		if diff := cmp.Diff(want, x); diff != "" {
 			t.Fatalf("with an irrelevant node (-without +with):\n%s", diff)
 		}

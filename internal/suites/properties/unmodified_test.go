@@ -27,14 +27,17 @@ func TestUnmodifiedProperty(t *testing.T) {
 		}
 		c := newCluster(t, s.ClusterState)
 		check("NewCluster")
-		if _, err := e.Preempt(t.Context(), c, s.Preemptor); err == nil {
-			check("Preempt")
+		if _, err := e.Preempt(t.Context(), c, s.Preemptor); err != nil {
+			t.Fatal(err)
 		}
-		if x, err := e.Examine(t.Context(), c, s.Preemptor); err == nil {
-			x.Explain()
-			x.Message()
-			check("Examine")
+		check("Preempt")
+		x, err := e.Examine(t.Context(), c, s.Preemptor)
+		if err != nil {
+			t.Fatal(err)
 		}
+		x.Explain()
+		x.Message()
+		check("Examine")
 		for _, p := range s.Pods {
 			if p.NodeName == "" {
 				if err := c.Nominate(p, "n0"); err != nil {

@@ -29,6 +29,9 @@ func TestUpdatesProperty(t *testing.T) {
 		if draw.OneIn(t, 6, "zero value") {
 			m.cluster, m.state = &preemption.Cluster{}, preemption.ClusterState{}
 		}
+		if _, err := new(preemption.Evaluator).Preempt(t.Context(), m.cluster, s.Preemptor); err != nil && len(m.state.Nodes) > 0 {
+			t.Fatal(err) // the comparisons below would accept two equal errors
+		}
 		actions := m.updates()
 		actions["Clone"] = m.clone
 		actions[""] = m.check

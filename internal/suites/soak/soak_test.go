@@ -194,7 +194,7 @@ func (s *soak) compare(done int) {
 		for _, e := range []preemption.Evaluator{{}, {Victims: preemption.VictimsBest}, {Budgets: preemption.BudgetsRespected}} {
 			r, errR := e.Preempt(context.Background(), s.cluster, p)
 			f, errF := e.Preempt(context.Background(), fresh, p)
-			if a, b := world.Decision(r, errR), world.Decision(f, errF); a != b {
+			if a, b := world.Decision(r, errR), world.Decision(f, errF); a != b || errR != nil && !world.Explains(errR, fresh, p) {
 				s.Fatalf("after %d events: %+v: %s\nafresh: %s\n%s", done, *p, a, b, world.Describe(s.cluster))
 			}
 		}
