@@ -1,0 +1,110 @@
+package postfilter_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	policy "k8s.io/api/policy/v1"
+	fwk "k8s.io/kube-scheduler/framework"
+
+	"example.com/preemption/kube/postfilter"
+)
+
+const byResources = refusedBy("NodeResourcesFit")
+
+// searchWith selects as kube-scheduler does, except on the nodes that have a status here.
+func searchWith(statuses map[string]*fwk.Status) postfilter.Search {
+	s := &postfilter.Selector{Handle: handle{}}
+	selectVictims := func(ctx context.Context, state fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo, pdbs []*policy.PodDisruptionBudget) ([]*v1.Pod, int, *fwk.Status) {
+		if status := statuses[node.Node().Name]; status != nil {
+			return nil, 0, status
+		}
+		return s.Select(ctx, state, pod, node, postfilter.PodVictims(node.GetPods()), pdbs)
+	}
+	return postfilter.Search{MayEvict: s.MayEvict, SelectVictims: selectVictims, PDBs: noPDBs{}}
+}
+
+func TestNarrowLeavesTheNodesWorthEvaluating(t *testing.T) {
+	nodes := []fwk.NodeInfo{fullNode("a", 3), fullNode("b", 1), fullNode("c", 2)}
+	for _, tc := range []struct {
+		name     string
+		statuses refusedBy
+		extender extender
+		boundTo  string
+		onB      *fwk.Status
+		want     string
+	}{
+		{name: "the best", want: "[b]"},
+		{name: "the cheapest is infeasible", onB: fwk.NewStatus(fwk.Unschedulable), want: "[c]"},
+		{name: "the cheapest fails", onB: fwk.NewStatus(fwk.Error), want: "[c b]"},
+		{name: "a custom filter counts the CPU", statuses: "Overcommit", want: "[a b c]"},
+		{name: "a resize", boundTo: "a", want: "[a b c]"},
+		{name: "an extender filters", extender: extender{interested: true, filters: true}, want: "[a b c]"},
+		{name: "an extender preempts", extender: extender{interested: true, preempts: true}, want: "[a b c]"},
+		{name: "an extender is for other pods", extender: extender{filters: true, preempts: true}, want: "[b]"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			pod := newPod("urgent", 10)
+			pod.Spec.NodeName = tc.boundTo
+			narrowed := postfilter.Narrow(t.Context(), handle{[]postfilter.Extender{tc.extender}}, state{requested: 1}, pod,
+				cmp.Or(tc.statuses, byResources), searchWith(map[string]*fwk.Status{"b": tc.onB}))
+			if got, err := narrowed.NodesForStatusCode(nodes, fwk.Unschedulable); fmt.Sprint(got) != tc.want || err != nil {
+				t.Errorf("the nodes are %v with error %v, want %s", got, err, tc.want)
+			}
+		})
+	}
+}
+
+func TestNarrowReadsNoPodIfNoResourceIsLacking(t *testing.T) {
+	search := searchWith(nil)
+	search.MayEvict = func(_, pod *v1.Pod) bool {
+		t.Errorf("%s is read", pod.Name)
+		return true
+	}
+	narrowed := postfilter.Narrow(t.Context(), handle{}, state{}, newPod("urgent", 10), refusedBy("NodePorts"), search)
+	if got, err := narrowed.NodesForStatusCode([]fwk.NodeInfo{fullNode("a", 1)}, fwk.Unschedulable); len(got) != 1 {
+		t.Errorf("the nodes are %v with error %v", got, err)
+	}
+}
+
+func TestExplainNamesTheReasonsOfHiddenNodes(t *testing.T) {
+	nodes := []fwk.NodeInfo{fullNode("a", 1, 20), fullNode("b", 20, 30), fullNode("c", 1, 2)}
+	search := searchWith(map[string]*fwk.Status{"c": fwk.NewStatus(fwk.Unschedulable, "over quota")})
+	narrowed := postfilter.Narrow(t.Context(), handle{}, state{requested: 2}, newPod("urgent", 10), byResources, search)
+	if got, err := narrowed.NodesForStatusCode(nodes, fwk.Unschedulable); len(got) > 0 || err != nil {
+		t.Fatalf("the nodes are %v with error %v, want none", got, err)
+	}
+	const head = "preemption: 0/9 nodes are available: "
+	got := narrowed.Explain(fwk.NewStatus(fwk.Unschedulable, head+"2 Insufficient cpu, 3 needs 8 cards, 4 are free, 4 Preemption is not helpful for scheduling."))
+	want := head + "3 Insufficient cpu, 3 needs 8 cards, 4 are free, 1 Preemption is not helpful for scheduling, " +
+		"1 No preemption victims found for incoming pod, 1 over quota."
+	if got.Message() != want {
+		t.Errorf("the message is\n%s\nwant\n%s", got.Message(), want)
+	}
+	for _, status := range []*fwk.Status{nil, fwk.NewStatus(fwk.Unschedulable, "not eligible"), fwk.NewStatus(fwk.Error, "failed")} {
+		if got := narrowed.Explain(status); got != status {
+			t.Errorf("%v has become %v", status, got)
+		}
+	}
+}
+
+func TestMissingFieldIsNamed(t *testing.T) {
+	whole := searchWith(nil)
+	for field, search := range map[string]postfilter.Search{
+		"MayEvict":      {SelectVictims: whole.SelectVictims, PDBs: whole.PDBs},
+		"SelectVictims": {MayEvict: whole.MayEvict, PDBs: whole.PDBs},
+		"PDBs":          {MayEvict: whole.MayEvict, SelectVictims: whole.SelectVictims},
+	} {
+		_, err := postfilter.Narrow(t.Context(), handle{}, state{}, newPod("urgent", 10), byResources, search).NodesForStatusCode(nil, fwk.Unschedulable)
+		if !strings.Contains(fmt.Sprint(err), field+" is nil") {
+			t.Errorf("without %s the error is %v", field, err)
+		}
+	}
+	if got := selected(t, &postfilter.Selector{}, newPod("urgent", 10), fullNode("a", 1)); !strings.Contains(got, "Handle is nil") {
+		t.Errorf("without Handle the answer is %s", got)
+	}
+}
