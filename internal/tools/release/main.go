@@ -1,4 +1,4 @@
-// Release writes the three public modules into a folder that serves as a GOPROXY.
+// Release writes the four public modules into a folder that serves as a GOPROXY.
 // scripts/release runs it.
 package main
 
@@ -42,7 +42,7 @@ func release(checkout, version, proxy string) error {
 		return fmt.Errorf("version %q: want one of major version 0 or 1, such as v0.1.0", version)
 	}
 	files := map[string][]byte{}
-	for _, sub := range []string{".", "kube", "scheduler"} {
+	for _, sub := range []string{".", "kube", "kube/postfilter", "scheduler"} {
 		m, dir := module.Version{Path: path.Join(rootPath, sub), Version: version}, filepath.Join(checkout, sub)
 		base := filepath.Join(proxy, m.Path, "@v")
 		list, err := os.ReadFile(filepath.Join(base, "list"))
