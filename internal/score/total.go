@@ -19,12 +19,6 @@ func (t Total) Plus(o Total) Total {
 	return Total{t.high + o.high + carry, low}
 }
 
-// Minus returns the difference to a total that is not greater.
-func (t Total) Minus(o Total) Total {
-	low, borrow := bits.Sub64(t.low, o.low, 0)
-	return Total{t.high - o.high - borrow, low}
-}
-
 // Compare is negative if t is less.
 func (t Total) Compare(o Total) int {
 	if t.high != o.high {
