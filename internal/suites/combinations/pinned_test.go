@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -22,31 +23,67 @@ func TestSparingPinnedKeepsTheCostFirst(t *testing.T) {
 	wantDeleted(t, askEveryWay(t, e, c, pod("test", "ads", "", 0, gpus(1))), "notebook")
 }
 
-// Either pod of a node makes room. The agent is pinned, and it is tried as the younger and as the older of the two.
-func TestGangSparesAPinnedPodWithinANode(t *testing.T) {
-	for home, queues := range map[string][]*preemption.Queue{"": nil, "rest": {{Name: "rest", ByPriority: true}}} {
-		for _, nodes := range list(1, 20) {
-			g := gang("job", 100, pods(nodes, "job", home, "", 100, gpus(4))...)
-			for _, m := range g.Members {
-				m.HostPorts = []preemption.HostPort{{Port: 80}} // one member to a node
-			}
-			for owner, younger := range map[string]time.Duration{"DaemonSet": time.Hour, "Node": -time.Hour} {
-				s := state{Nodes: manyMachines(nodes, nodes), Queues: queues}
-				for _, n := range s.Nodes {
-					agent, web := pod("agent-"+n.Name, home, n.Name, 0, gpus(4)), pod("web-"+n.Name, home, n.Name, 0, gpus(4))
-					agent.Owner.Kind, agent.Start, web.Start = owner, noon.Add(younger), noon
-					s.Pods = append(s.Pods, agent, web)
-				}
-				wantDeleted(t, askPlanners(t, sparingPinned, cluster(t, s), g), times(nodes, "web")...)
+// A pinnedScene has a pinned agent and a web pod on each node. Evicting either makes room for one member of a gang.
+type pinnedScene struct {
+	nodes      int
+	queue      string
+	agentOwner string
+	agentStart time.Time // The web pods have started at noon.
+}
 
-				// A higher priority and a PDB count for more.
-				oneAgent := append(list("agent"), times(nodes-1, "web")...)
-				s.Pods[1].Priority = 1
-				wantDeleted(t, askPlanners(t, sparingPinned, cluster(t, s), g), oneAgent...)
-				s.Pods[1].Priority, s.Pods[1].Labels = 0, map[string]string{"app": "web"}
-				s.DisruptionBudgets = list(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "web", Selector: selecting(s.Pods[1])})
-				wantDeleted(t, askPlanners(t, sparingPinned, cluster(t, s), g), oneAgent...)
-			}
+func pinnedScenes() map[string]pinnedScene {
+	scenes := map[string]pinnedScene{}
+	for tenants, queue := range map[string]string{"without queues": "", "in a queue": "rest"} {
+		for _, nodes := range list(1, 20) {
+			name := fmt.Sprintf("%s/%d nodes/", tenants, nodes)
+			scenes[name+"a younger DaemonSet pod"] = pinnedScene{nodes: nodes, queue: queue, agentOwner: "DaemonSet", agentStart: noon.Add(time.Hour)}
+			scenes[name+"an older static pod"] = pinnedScene{nodes: nodes, queue: queue, agentOwner: "Node", agentStart: noon.Add(-time.Hour)}
+		}
+	}
+	return scenes
+}
+
+func (p pinnedScene) state() state {
+	s := state{Nodes: manyMachines(p.nodes, p.nodes)}
+	if p.queue != "" {
+		s.Queues = list(&preemption.Queue{Name: p.queue, ByPriority: true})
+	}
+	for _, n := range s.Nodes {
+		agent, web := pod("agent-"+n.Name, p.queue, n.Name, 0, gpus(4)), pod("web-"+n.Name, p.queue, n.Name, 0, gpus(4))
+		agent.Owner.Kind, agent.Start, web.Start = p.agentOwner, p.agentStart, noon
+		s.Pods = append(s.Pods, agent, web)
+	}
+	return s
+}
+
+func TestGangSparesAPinnedPodWithinANode(t *testing.T) {
+	cases := []struct {
+		name          string
+		priority      int32 // The first web pod has this priority.
+		pdb           bool  // The first web pod has an exhausted PDB.
+		agentsEvicted int
+	}{
+		{name: "all else is equal"},
+		{name: "a higher priority counts for more", priority: 1, agentsEvicted: 1},
+		{name: "a PDB counts for more", pdb: true, agentsEvicted: 1},
+	}
+	for name, scene := range pinnedScenes() {
+		g := gang("job", 100, pods(scene.nodes, "job", scene.queue, "", 100, gpus(4))...)
+		for _, m := range g.Members {
+			m.HostPorts = []preemption.HostPort{{Port: 80}} // Each member needs its own node.
+		}
+		for _, c := range cases {
+			t.Run(name+"/"+c.name, func(t *testing.T) {
+				s := scene.state()
+				web := s.Pods[1]
+				web.Priority = c.priority
+				if c.pdb {
+					web.Labels = map[string]string{"app": "web"}
+					s.DisruptionBudgets = list(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "web", Selector: selecting(web)})
+				}
+				want := append(times(c.agentsEvicted, "agent"), times(scene.nodes-c.agentsEvicted, "web")...)
+				wantDeleted(t, askPlanners(t, sparingPinned, cluster(t, s), g), want...)
+			})
 		}
 	}
 }
