@@ -65,18 +65,18 @@ func compare(cfg config, stdout io.Writer, now clock) error {
 	gang := cfg.gang()
 	var plans []plan
 	for _, p := range []struct {
-		name    string
-		planner preemption.Planner
+		name, title string // in the JSON, and in the report
+		planner     preemption.Planner
 	}{
-		{"as kube-scheduler", preemption.GivenPlacement{}}, // the zero value places by the room left
-		{"least cost", preemption.BestPlacement{}},
+		{"as kube-scheduler", "as kube-scheduler", preemption.GivenPlacement{}}, // the zero value places by the room left
+		{"least cost", "BestPlacement", preemption.BestPlacement{}},
 	} {
 		start := now()
 		result, err := w.preempt(gang, p.planner)
 		if err != nil {
 			return err
 		}
-		plans = append(plans, newPlan(p.name, result, now()-start))
+		plans = append(plans, newPlan(p.name, p.title, result, now()-start))
 	}
 	if cfg.json {
 		return writeJSON(stdout, cfg, w, plans)

@@ -28,14 +28,15 @@ type plan struct {
 	Exact        bool           `json:"exact"`
 	Latency      float64        `json:"latencyMicroseconds"`
 
+	title  string // of its column
 	result *preemption.GangResult
 	took   time.Duration
 }
 
-func newPlan(name string, r *preemption.GangResult, took time.Duration) plan {
+func newPlan(name, title string, r *preemption.GangResult, took time.Duration) plan {
 	p := plan{
 		Planner: name, Outcome: r.Outcome.String(), Message: r.Message(), Victims: len(r.Delete), VictimsByQoS: make(map[string]int),
-		Exact: r.Exact, Latency: float64(took.Nanoseconds()) / 1000, result: r, took: took,
+		Exact: r.Exact, Latency: float64(took.Nanoseconds()) / 1000, title: title, result: r, took: took,
 	}
 	used := make(map[*preemption.Node]bool)
 	for _, a := range r.Assignments {
@@ -80,16 +81,17 @@ A training job of priority %d has %d workers and needs %s to start. Each asks fo
 		cfg.priority, cfg.workers, needed(cfg), cfg.gpus, cfg.cpus, cfg.memory)
 	table(&b, plans)
 	for _, p := range plans {
-		fmt.Fprintf(&b, "\n%s: %s.\n", p.Planner, p.summary())
+		fmt.Fprintf(&b, "\n%s: %s.\n", p.title, p.summary())
 	}
+	explainMoreVictims(&b, plans[0], plans[1])
 	if cfg.list {
 		for _, p := range plans {
-			fmt.Fprintf(&b, "\n== %s ==\n\n%s", p.Planner, p.result.Explain())
+			fmt.Fprintf(&b, "\n== %s ==\n\n%s", p.title, p.result.Explain())
 		}
 	}
 	b.WriteString("\n== Time ==\n\n") // last: nothing above depends on the machine
 	for _, p := range plans {
-		fmt.Fprintf(&b, "%-18s %v\n", p.Planner, p.took.Round(time.Microsecond))
+		fmt.Fprintf(&b, "%-18s %v\n", p.title, p.took.Round(time.Microsecond))
 	}
 	_, err := io.WriteString(out, b.String())
 	return err
@@ -112,10 +114,11 @@ func table(b *strings.Builder, plans []plan) {
 		}
 		fmt.Fprintln(w)
 	}
-	line("", func(p *plan) any { return p.Planner })
+	line("", func(p *plan) any { return p.title })
 	line("outcome", func(p *plan) any { return p.Outcome })
 	line("workers placed", func(p *plan) any { return p.Placed })
 	line("nodes used", func(p *plan) any { return p.Nodes })
+	line("highest priority evicted", func(p *plan) any { return p.highestPriority() })
 	line("gangs evicted", func(p *plan) any { return p.result.Disruptions.PodGroups })
 	line("pods evicted", func(p *plan) any { return p.Victims })
 	for _, class := range trace.Classes {
@@ -125,14 +128,39 @@ func table(b *strings.Builder, plans []plan) {
 	w.Flush() // a strings.Builder does not fail
 }
 
+// highestPriority returns that of the victims, or "none".
+func (p *plan) highestPriority() string {
+	if p.Victims == 0 {
+		return "none"
+	}
+	top := slices.MaxFunc(p.result.Delete, func(a, b *preemption.Pod) int { return cmp.Compare(a.Priority, b.Priority) })
+	return fmt.Sprint(top.Priority)
+}
+
+// explainMoreVictims says why the best plan is the better one, if it evicts more pods to spare higher ones.
+func explainMoreVictims(b *strings.Builder, given, best plan) {
+	if best.Victims <= given.Victims {
+		return
+	}
+	spared := 0
+	for _, pod := range given.result.Delete {
+		if !slices.ContainsFunc(best.result.Delete, func(v *preemption.Pod) bool { return v.Priority >= pod.Priority }) {
+			spared++
+		}
+	}
+	if spared > 0 {
+		fmt.Fprintf(b, "\n%s evicts more pods, but its plan is the better one: it evicts none above\n"+
+			"priority %s, and kube-scheduler's method evicts %d.\n", best.title, best.highestPriority(), spared)
+	}
+}
+
 // summary says in words what came out.
 func (p *plan) summary() string {
 	switch {
 	case p.result.Outcome == preemption.OutcomePreempt && p.Exact:
 		return "no placement of as many workers costs less"
 	case p.result.Outcome == preemption.OutcomePreempt:
-		top := slices.MaxFunc(p.result.Delete, func(a, b *preemption.Pod) int { return cmp.Compare(a.Priority, b.Priority) })
-		return fmt.Sprint("evicts up to priority ", top.Priority, ", which counts before the number of pods")
+		return "evicts up to priority " + p.highestPriority() + ", which counts before the number of pods"
 	case p.result.Outcome == preemption.OutcomeFits:
 		return "nothing needs evicting"
 	}
