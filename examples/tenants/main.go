@@ -1,4 +1,4 @@
-// Tenants shares a GPU cluster of 1,523 nodes between
+// Tenants shares a GPU cluster of 200 nodes between
 // four teams. Three are each guaranteed a third of the GPUs, and web a fifth of the cores alone.
 // Research has borrowed what the others left idle; then these return, hour by hour, and reclaim
 // their guarantees. At last the victims' replacements try to come back, until the cluster is at rest.
@@ -7,7 +7,7 @@
 // usual method in a cluster of its own: evict in order until the pod fits, then put back.
 //
 //	go run ./examples/tenants
-//	go run ./examples/tenants -nodes 200
+//	go run ./examples/tenants -nodes 1523  # the whole trace, which takes a minute or more
 //
 // With -batch, a batch scheduler plays the trace's GPU pods over days, on 20 nodes unless -nodes is
 // given. It prints the work lost and the time waited, with the defaults and with each choice of

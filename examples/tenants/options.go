@@ -20,7 +20,7 @@ type options struct {
 	checkpoint  time.Duration
 }
 
-const traceNodes, fairNodes, batchNodes = 1523, 100, 20
+const traceNodes, reclaimNodes, fairNodes, batchNodes = 1523, 200, 100, 20
 
 // parse reads the flags. If they ask for help, it prints that and returns flag.ErrHelp.
 func parse(args []string, help io.Writer) (options, error) {
@@ -28,7 +28,7 @@ func parse(args []string, help io.Writer) (options, error) {
 	flags := flag.NewFlagSet("tenants", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	o.source.AddFlag(flags)
-	flags.IntVar(&o.nodes, "nodes", traceNodes, "how many of the trace's `nodes` to use, evenly taken from the list;\n"+
+	flags.IntVar(&o.nodes, "nodes", reclaimNodes, "how many of the trace's `nodes` to use, evenly taken from the list;\n"+
 		"with -jobs, how many nodes of 8 GPUs there are, by default enough for a load of 90%")
 	flags.BoolVar(&o.fair, "fair", false, "divide the GPUs between two teams of weights 1 and 3, on 100 nodes by default")
 	flags.BoolVar(&o.batch, "batch", false, "play days of jobs through a batch scheduler, on 20 nodes by default")
@@ -86,5 +86,5 @@ func (o options) defaultNodes() int {
 	case o.fair:
 		return fairNodes
 	}
-	return traceNodes
+	return reclaimNodes
 }
