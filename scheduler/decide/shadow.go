@@ -94,7 +94,7 @@ func (r *round) reportShadow(ctx context.Context) {
 		klog.FromContext(ctx).Info("The shadow policy would have decided otherwise",
 			"preemptor", klog.KObj(r.preemptor), "result", report.Result,
 			"node", c.Name(), "victims", klog.KObjSlice(victims), "policyNode", intent.Node, "policyVictims", klog.KObjSlice(intent.Victims),
-			"violatedPDBs", namesOf(slices.Values(violated)), "violationsSaved", report.Spared[RuleBudgets], "minRunTime", report.Spared[RuleMinRunTime], "neverEvict", report.Spared[RuleNeverEvict])
+			"violatedPDBs", namesOf(slices.Values(violated), (*ledger.Budget).Name), "violationsSaved", report.Spared[RuleBudgets], "minRunTime", report.Spared[RuleMinRunTime], "neverEvict", report.Spared[RuleNeverEvict])
 	}
 	d.policy.Reports.shadow(report)
 }
