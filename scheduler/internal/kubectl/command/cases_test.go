@@ -48,7 +48,7 @@ func apartFrom(app, more string) string {
 }
 
 // A commandCase is a question with its exit code and a pattern for all that is printed.
-// Arguments are separated by two spaces or, if there are none such, by one.
+// An argument that contains spaces is quoted, as in a shell.
 type commandCase struct {
 	name, cluster, manifest, args string
 	code                          int
@@ -63,11 +63,8 @@ func runSilentCases(t *testing.T, cases []commandCase) { checkCases(t, cases, fa
 func checkCases(t *testing.T, cases []commandCase, printed bool) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			args := strings.Split(c.args, "  ")
-			if len(args) == 1 {
-				args = strings.Fields(c.args)
-			}
-			if args = append(args, "-f", manifest(t, c.cluster)); c.manifest != "" {
+			args := append(shellWords(c.args), "-f", manifest(t, c.cluster))
+			if c.manifest != "" {
 				args = append(args, "--pod-file", "-")
 			}
 			code, stdout, stderr := run([]byte(c.manifest), args...)
@@ -102,7 +99,7 @@ func TestManifests(t *testing.T) {
 		{"own PDB protects", fullNodes, deployment("template: "+big) + pdbDoc("db", "minAvailable: 1", 0), "explain -o name", 0, "^pod/batch-1\n"},
 		{"own PDB allows", fullNodes, deployment("template: "+big) + pdbDoc("db", "maxUnavailable: 1", 0), "explain -o name", 0, "^pod/db-0\n"},
 		{"own claim", zonal, doc("v1 PersistentVolumeClaim", "c", claim) + deployment("template: "+templateOf("web", 1, "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]")), "explain", 0, "clears node b1"},
-		{"claim template", zonal, doc("apps/v1 StatefulSet", "web", "spec: {volumeClaimTemplates: [{metadata: {name: v}, "+claim+"}], template: "+small+"}"), "explain  --what-if  node a1=add", 0, "web-0.*clears node b1"},
+		{"claim template", zonal, doc("apps/v1 StatefulSet", "web", "spec: {volumeClaimTemplates: [{metadata: {name: v}, "+claim+"}], template: "+small+"}"), "explain --what-if 'node a1=add'", 0, "web-0.*clears node b1"},
 		{"Rollout", emptyNodes, doc("argoproj.io/v1alpha1 Rollout", "r", "spec: {replicas: 2, template: "+small+"}"), names, 0, "^r-1 r-2;"},
 		{"JobSet", emptyNodes, doc("jobset.x-k8s.io/v1alpha2 JobSet", "j", "spec: {replicatedJobs: [{name: w, replicas: 2, template: {spec: {parallelism: 3, completions: 2, template: "+small+"}}}]}"), names, 0, "^j-w-1 j-w-2 j-w-3 j-w-4;"},
 		{"PyTorchJob", emptyNodes, doc("kubeflow.org/v1 PyTorchJob", "p", "spec: {pytorchReplicaSpecs: {Master: {template: "+small+"}, Worker: {replicas: 2, template: "+small+"}}}"), names, 0, "^p-master-1 p-worker-1 p-worker-2;"},
@@ -156,10 +153,10 @@ func TestModel(t *testing.T) {
 		{"other scheduler", fullNodes + urgent("p", "schedulerName: other"), "", "can-evict db-0 -o name", 0, "^Warning.*another scheduler"},
 		{"devices are used up", gpus, "", countGPUs, 0, "Room for 2 as it is, and for no more"},
 		{"tainted device", gpus + doc("resource.k8s.io/v1 DeviceTaintRule", "r", "spec: {deviceSelector: {device: a}, taint: {key: k, effect: NoSchedule}}"), "", countGPUs, 0, "Room for 1 as"},
-		{"added node", nodeDoc("a1") + podDoc("agent-1", "DaemonSet", "a1", 999, 1, "") + urgent("p", ""), "", "explain  p  --what-if  node a1=add", 1, "DaemonSet pods on it: 1"},
-		{"blocked drain", web, "", "simulate  --what-if  nodes topology.kubernetes.io/zone in (a,b)=drain", 1, "default/web-b on b1, by PDB web"},
-		{"one pod and a drain", fullNodes + urgent("p", ""), "", "explain  p  --what-if  node a1=drain", 0, "node a1 evicts.*clears node b1"},
-		{"lost zone", fullNodes + nodeDoc("c1"), "", "simulate  --what-if  nodes topology.kubernetes.io/zone=a=fail", 1, "1 evicted, 0 moved, 0 left pending, 1 lost"},
+		{"added node", nodeDoc("a1") + podDoc("agent-1", "DaemonSet", "a1", 999, 1, "") + urgent("p", ""), "", "explain p --what-if 'node a1=add'", 1, "DaemonSet pods on it: 1"},
+		{"blocked drain", web, "", "simulate --what-if 'nodes topology.kubernetes.io/zone in (a,b)=drain'", 1, "default/web-b on b1, by PDB web"},
+		{"one pod and a drain", fullNodes + urgent("p", ""), "", "explain p --what-if 'node a1=drain'", 0, "node a1 evicts.*clears node b1"},
+		{"lost zone", fullNodes + nodeDoc("c1"), "", "simulate --what-if 'nodes topology.kubernetes.io/zone=a=fail'", 1, "1 evicted, 0 moved, 0 left pending, 1 lost"},
 		{"no preemption", burst, "", "simulate" + config("plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}"), 1, "0 evicted"},
 		{"misspelt configuration", burst, "", "simulate" + config("plugin: {}"), 2, `unknown field "profiles\[0\].plugin"`},
 		{"no pods", emptyNodes, "", "simulate -o name", 0, "Warning: no pods in the input"},

@@ -30,8 +30,8 @@ func TestOneDiskOneNode(t *testing.T) {
 		{"explained", cluster, web("", 2), "explain", 1, "does not run in the end.\nCause: it " + held},
 		{"Recreate", cluster, web("strategy: {type: Recreate},", 2), "simulate", 0, "^1 pod started"},
 		{"beside the holder", holder + diskDocs("ReadWriteOnce", csi) + podDoc("db-0", "StatefulSet", "b1", 100, 4, ""), web("", 1), "simulate", 0, "^1 pod started"},
-		{"a drain moves it", cluster, "", "simulate  --what-if  node a1=drain", 0, "1 evicted, 1 moved, 0 left pending"},
-		{"a failed node keeps it", cluster, "", "simulate  --what-if  node a1=fail", 1, held},
+		{"a drain moves it", cluster, "", "simulate --what-if 'node a1=drain'", 0, "1 evicted, 1 moved, 0 left pending"},
+		{"a failed node keeps it", cluster, "", "simulate --what-if 'node a1=fail'", 1, held},
 		{"a pending pod", cluster + podDoc("job-a", "Job", "", 1, 2, mountsData), "", "explain job-a", 1, "fits as it is: b1; but it does not start.\nCause: it " + held},
 		{"stuck already", stuck, "", "explain deploy/web", 1, "^1 pod not running.*" + held},
 		{"the stuck pod", stuck, "", "explain web-b", 1, held},
@@ -70,7 +70,7 @@ func TestCausesAreNamed(t *testing.T) {
 		{"a workload's volume", pending + inZone("c"), "", "explain sts/db", 1, zoneC},
 		{"in JSON", pending + inZone("c"), "", "explain --all-pending -o jsonpath={.items[0].cause}", 1, zoneC},
 		{"a zone label", pending + labelled, "", "simulate", 1, zoneC},
-		{"a victim's volume", emptyNodes + inZone("a") + podDoc("db-0", "StatefulSet", "a1", 1, 1, mountsData), "", "simulate  --what-if  node a1=drain", 1, "claim data is in topology.kubernetes.io/zone=a"},
+		{"a victim's volume", emptyNodes + inZone("a") + podDoc("db-0", "StatefulSet", "a1", 1, 1, mountsData), "", "simulate --what-if 'node a1=drain'", 1, "claim data is in topology.kubernetes.io/zone=a"},
 		{"an unbound claim", pending + doc("v1 PersistentVolumeClaim", "data", "spec: {storageClassName: fast}"), "", "explain db-0", 1, "Cause: [^\n]*claim data has no volume, and its StorageClass fast"},
 		{"a pending old pod", emptyNodes + db("", 9) + tooLarge, db("", 1), "simulate", 1, "db-0 has the old template.*kubectl delete pod db-0 -n default"},
 		{"an unready old pod", emptyNodes + db("", 2) + crashing, db("", 1), "simulate", 1, "waits for pod default/db-0 to become ready; .*kubectl delete pod db-0"},
@@ -135,8 +135,8 @@ func TestSummary(t *testing.T) {
 	daemons := emptyNodes + agent(1) + podDoc("agent-a", "DaemonSet", "a1", 100, 1, "") + podDoc("agent-b", "DaemonSet", "b1", 100, 1, "")
 	const down = "\nAll replicas are down at once: Deployment default/web.\n"
 	runCases(t, []commandCase{
-		{"a drain", together, "", "simulate  --what-if  node a1=drain", 0, "2 evicted[^\n]*" + down + "[^\n]*0 evictions. Drains and node failures, not preemption, evict the other 2 pods."},
-		{"a drain under a PDB", together + pdbDoc("web", "maxUnavailable: 1", 1), "", "simulate  --what-if  node a1=drain", 0, "broken.\nSimulation"},
+		{"a drain", together, "", "simulate --what-if 'node a1=drain'", 0, "2 evicted[^\n]*" + down + "[^\n]*0 evictions. Drains and node failures, not preemption, evict the other 2 pods."},
+		{"a drain under a PDB", together + pdbDoc("web", "maxUnavailable: 1", 1), "", "simulate --what-if 'node a1=drain'", 0, "broken.\nSimulation"},
 		{"Recreate", together, web("strategy: {type: Recreate},", 2), "simulate", 0, down},
 		{"a rolling update", together, web("", 2), "simulate", 0, "none..\nSimulation"},
 		{"a DaemonSet", daemons, agent(2), "simulate", 0, "DaemonSet default/agent exists and is updated,"},

@@ -66,7 +66,7 @@ func TestNodeName(t *testing.T) {
 		{"NoExecute does", tainted("NoExecute"), pinned("Deployment", "a1", 1), "explain", 1, "untolerated taint k:NoExecute"},
 		{"no such node", emptyNodes, pinned("Deployment", "c1", 1), "simulate", 1, "node c1, which does not exist"},
 		{"a DaemonSet", emptyNodes, pinned("DaemonSet", "b1", 1), "simulate", 0, "^1 pod started.*placed on b1"},
-		{"a replacement returns", stored, "", "simulate  --what-if  node a1=drain", 0, "pinned-a~2 +is placed on a1"},
+		{"a replacement returns", stored, "", "simulate --what-if 'node a1=drain'", 0, "pinned-a~2 +is placed on a1"},
 	})
 }
 
@@ -81,7 +81,7 @@ func TestAuditOfAManifest(t *testing.T) {
 	class := func(name string) string {
 		return doc("scheduling.k8s.io/v1 PriorityClass", name, "value: 0, globalDefault: true")
 	}
-	const ids = "audit -o jsonpath={.findings[?(@.severity==\"warning\")].id};"
+	const ids = `audit -o 'jsonpath={.findings[?(@.severity=="warning")].id};'`
 	runCases(t, []commandCase{
 		{"a good PDB", cluster, pdbDoc("web", "maxUnavailable: 1", 0), "audit", 0, "^The manifest adds no finding to 3 pods, 1 PDB.*without it: 1"},
 		{"a PDB that allows nothing", cluster, pdbDoc("web", "minAvailable: 2", 0), ids, 1, "^budget-allows-nothing;"},

@@ -62,10 +62,10 @@ func TestManualExample(t *testing.T) {
 	}
 }
 
-// shellWords splits a line at spaces outside double quotes.
+// shellWords splits a line at spaces that are not inside a quoted word.
 func shellWords(line string) (words []string) {
-	for _, m := range regexp.MustCompile(`"([^"]*)"|(\S+)`).FindAllStringSubmatch(line, -1) {
-		words = append(words, m[1]+m[2])
+	for _, m := range regexp.MustCompile(`"([^"]*)"|'([^']*)'|(\S+)`).FindAllStringSubmatch(line, -1) {
+		words = append(words, m[1]+m[2]+m[3])
 	}
 	return words
 }

@@ -84,7 +84,7 @@ func TestForbiddenPods(t *testing.T) {
 		{"only a warning", emptyNodes + strings.Replace(namespaceDoc("restricted"), "enforce", "warn", 1), host, "explain", 0, "fits"},
 		{"the manifest's namespace", emptyNodes, namespaceDoc("baseline") + host, "simulate", 1, "baseline"},
 		{"the manifest relaxes it", emptyNodes + namespaceDoc("baseline"), namespaceDoc("privileged") + host, "simulate", 0, "^1 pod started"},
-		{"a replacement", emptyNodes + namespaceDoc("baseline") + podDoc("web-a", "Deployment", "a1", 1, 1, "hostPID: true"), "", "simulate  --what-if  node a1=drain", 1, "1 lost.*baseline"},
+		{"a replacement", emptyNodes + namespaceDoc("baseline") + podDoc("web-a", "Deployment", "a1", 1, 1, "hostPID: true"), "", "simulate --what-if 'node a1=drain'", 1, "1 lost.*baseline"},
 		{"capacity by size", emptyNodes + namespaceDoc("restricted"), "", "capacity --priority 1 --requests cpu=4", 0, "Room for 2"},
 		{"a namespace on its way out", emptyNodes + doc("v1 Namespace", "default", "status: {phase: Terminating}"), plain, "explain", 1, "is being deleted"},
 		{"GKE", gke + system, critical, "explain", 1, "GKE admits pods of class system-node-critical only.*default has none"},
