@@ -53,6 +53,9 @@ type Update struct {
 	// Rescaled says that a Deployment's replicas changed together with its template. It
 	// then scales the outdated pods first.
 	Rescaled bool
+	// Replaced says that the workload itself was deleted and created again. All outdated pods are
+	// then deleted at once, whatever its kind.
+	Replaced bool
 }
 
 // A JobPolicy says what losing a pod means to a Job.
@@ -205,6 +208,11 @@ func (s *Simulation) sync(w *controller) error {
 	w.refusal = ""
 	if w.deleted {
 		return s.syncDeleted(w)
+	}
+	if w.Update.Replaced {
+		if err := s.deleteOutdated(w); err != nil {
+			return err
+		}
 	}
 	switch w.Owner.Kind {
 	case "StatefulSet":

@@ -43,10 +43,30 @@ func needsOtherPods(w *dump.Workload) bool {
 	})
 }
 
+// forced reports whether Argo CD or Flux deletes an existing workload and creates it again.
+func (p *Plan) forced(w *dump.Workload, key Key) bool {
+	stored := p.stored(key)
+	switch {
+	case stored == nil || stored.APIVersion != w.APIVersion:
+		return len(p.pods[key]) > 0 && dump.AlwaysForced(w.Object)
+	case stored.Object == w.Object: // only its autoscaler is in the manifest
+		return false
+	case dump.AlwaysForced(w.Object):
+		return true
+	}
+	merged, err := w.AppliedTo(stored) // the update reports an error
+	return err == nil && dump.Forced(stored.Object, merged.Object)
+}
+
 // recreate deletes a workload and creates it again, which is a rollout of all its pods at once.
 func (p *Plan) recreate(t *template, key Key) error {
 	delete(p.failures, key)
+	if err := p.autoscale(t, 0); err != nil {
+		return err
+	}
 	w := controller(t, p.pods[key], func(*preemption.Pod) bool { return true })
-	w.Update, p.claimed[key] = simulate.Update{MaxUnavailable: w.Replicas + len(w.Members)}, true
+	w.Update = simulate.Update{Replaced: true}
+	t.superseded = p.untried[key]
+	p.claimed[key] = true
 	return p.add(t, w)
 }
