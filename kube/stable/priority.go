@@ -105,6 +105,16 @@ func policyOf(p *v1.PreemptionPolicy) v1.PreemptionPolicy {
 	return *p
 }
 
+// ownPriority returns the priority that a pod has without a look at its class, or nil. A webhook can
+// remove the field, and the scheduler then takes 0. A pod counts as stored that way only with all the
+// metadata that the API server sets, so handwritten pods keep the value of their class.
+func ownPriority(p *v1.Pod) *int32 {
+	if p.Spec.Priority == nil && p.UID != "" && p.ResourceVersion != "" && !p.CreationTimestamp.IsZero() {
+		return new(int32)
+	}
+	return p.Spec.Priority
+}
+
 // admitted reports whether the API server has stored the object.
 func admitted(o metav1.Object) bool {
 	created := o.GetCreationTimestamp()
