@@ -112,6 +112,8 @@ func Sum(list *explain.Listed) string {
 	switch {
 	case len(sentences) > 0:
 		return strings.Join(sentences, " ")
+	case list.Removed > 0:
+		return "No pod stays pending: a rollout or a scale-down removes " + plural(list.Removed, "pending pod") + "."
 	case list.Unready > 0:
 		return "No pod waits for a node; " + plural(list.Unready, "pod") + " on a node but not ready."
 	case list.Known == 0:
