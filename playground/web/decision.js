@@ -114,10 +114,12 @@ function goTo(node) {
 function drawComparison() {
   const rows = attempt(() => ask("compare", situation)) || [];
   const values = (r) => [r.release, r.victims, r.budgets, r.error || r.outcome, r.node || "", (r.evicted || []).join(", "), r.violations];
+  const evictedColumn = 5;
   const own = rows.length ? values(rows[0]) : [];
   $("compare").replaceChildren(table(["Release", "Victims", "Budgets", "Outcome", "Node", "Evicted", "Violations", ""], rows.map((r) => {
     const cells = values(r).map((text, i) => ({ text, class: i > 2 && text !== own[i] ? "differs" : null }));
     const differs = cells.some((c) => c.class);
+    cells[evictedColumn].child = nameList(r.own || differs ? r.evicted || [] : []);
     return { class: r.own ? "chosen" : null, cells: [...cells, r.own ? "these rules" : differs ? "differs" : "the same"] };
   }), "Other releases and policies"));
 }

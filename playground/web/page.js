@@ -60,9 +60,19 @@ function table(titles, rows, caption) {
     const of = typeof c === "object" ? c : { text: c };
     return make(tag, { ...attributes, class: of.class }, of.child || String(of.text));
   };
-  return make("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": caption }, make("table", {},
+  const region = make("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": caption }, make("table", {},
     make("thead", {}, make("tr", {}, ...titles.map((t) => cell("th", t, { scope: "col" })))),
     make("tbody", {}, ...rows.map((row) => make("tr", { class: row.class }, ...row.cells.map((c) => cell("td", c)))))));
+  // Phones draw no scroll bar, so a line says when columns are out of sight.
+  const hint = make("p", { class: "hint sideways", hidden: "" }, "Scroll sideways for more columns →");
+  new ResizeObserver(() => { hint.hidden = region.scrollWidth <= region.clientWidth; }).observe(region);
+  return make("div", {}, hint, region);
+}
+
+// nameList lists names so that a line breaks between them, and not at their hyphens.
+function nameList(names) {
+  const parts = names.flatMap((name) => [", ", make("span", { class: "name" }, name)]);
+  return make("span", {}, ...parts.slice(1));
 }
 
 // ask puts a question to the library and returns the answer, or throws its error.
