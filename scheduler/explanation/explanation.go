@@ -93,6 +93,10 @@ type Explanation struct {
 	// Contrast compares with kube-scheduler, where a policy was asked for.
 	Contrast    *Contrast    `json:"contrast,omitempty"`
 	MinPriority *MinPriority `json:"minPriority,omitempty"`
+	// OtherVictims and Consequences are as in a [List]. They are empty in an answer about one
+	// scheduling cycle, and in the items of a List.
+	OtherVictims []Reference `json:"otherVictims,omitempty"`
+	Consequences `json:",inline"`
 	// Warnings are what the scheduler keeps to itself, and what was not known.
 	Warnings []string `json:"warnings,omitempty"`
 }

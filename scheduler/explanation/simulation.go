@@ -45,6 +45,8 @@ type DegradedWorkload struct {
 	Before    int    `json:"before"`  // running pods at the start
 	Running   int    `json:"running"` // at the end
 	Wanted    int    `json:"wanted"`
+	// WithoutManifest says that it ends with as few running pods, or fewer, if the manifest is not applied.
+	WithoutManifest bool `json:"withoutManifest,omitempty"`
 }
 
 // SimulationCycle is what repeats: the state at From is that at From plus the

@@ -1,22 +1,71 @@
 package command
 
 import (
+	"encoding/json"
 	"os"
 	"slices"
+	"strings"
 	"testing"
+
+	"example.com/preemption/scheduler/explanation"
 )
 
-// checkAgreement wants explain and simulate to give a manifest the same exit code. checkCases calls
-// it for the manifest of every case.
+// checkAgreement wants explain and simulate to give a manifest the same exit code and the same victims.
+// checkCases calls it for the manifest of every case.
 func checkAgreement(t *testing.T, manifest string, flags ...string) {
 	t.Helper()
-	flags = slices.Concat(flags, []string{"--pod-file", "-"})
-	explained, explanation, explainErr := run([]byte(manifest), append([]string{"explain"}, flags...)...)
-	simulated, simulation, simulateErr := run([]byte(manifest), append([]string{"simulate"}, flags...)...)
-	if explained != simulated {
-		t.Errorf("explain exits with %d:\n%s%s\nsimulate exits with %d:\n%s%s",
-			explained, explanation, explainErr, simulated, simulation, simulateErr)
+	ask := func(args ...string) (code int, stdout, stderr string) {
+		return run([]byte(manifest), slices.Concat(args, flags, []string{"--pod-file", "-"})...)
 	}
+	explained, names, explainErr := ask("explain", "-o", "name")
+	simulated, victims, simulateErr := ask("simulate", "-o", "name")
+	if explained != simulated {
+		t.Errorf("explain exits with %d:\n%s\nsimulate exits with %d:\n%s", explained, explainErr, simulated, simulateErr)
+	}
+	if names+victims == "" {
+		return
+	}
+	_, data, _ := ask("explain", "-o", "json")
+	var answer struct {
+		explanation.List
+		Victims []explanation.Victim
+	}
+	if err := json.Unmarshal([]byte(data), &answer); err != nil {
+		t.Fatal(err)
+	}
+	if answer.Kind == explanation.Kind && len(answer.Workloads) == 0 { // see TestOneNewPodIsOneCycle
+		return
+	}
+	var inJSON []string
+	for _, item := range answer.Items {
+		answer.Victims = append(answer.Victims, item.Victims...)
+	}
+	for _, v := range answer.Victims {
+		inJSON = append(inJSON, v.Name)
+	}
+	for _, v := range answer.OtherVictims {
+		inJSON = append(inJSON, v.Name)
+	}
+	want := originals(strings.Fields(victims))
+	if !slices.Equal(originals(strings.Fields(names)), want) || !slices.Equal(originals(inJSON), want) {
+		t.Errorf("simulate evicts %q, but explain names %q, and in JSON %q", want, names, inJSON)
+	}
+	_, text, _ := ask("explain")
+	for _, name := range want {
+		if !strings.Contains(text, name) {
+			t.Errorf("explain does not name the victim %s:\n%s", name, text)
+		}
+	}
+}
+
+// originals returns a sorted set of pod names, in which a replacement goes by the pod that it replaces.
+func originals(names []string) (set []string) {
+	for _, name := range names {
+		name, _, _ = strings.Cut(strings.TrimPrefix(name, "pod/"), "~")
+		set = append(set, name)
+	}
+	slices.Sort(set)
+	return slices.Compact(set)
 }
 
 func TestManifestFilesAgree(t *testing.T) {

@@ -70,7 +70,16 @@ func TestForcedWorkloads(t *testing.T) {
 	stuck := emptyNodes + of("StatefulSet", "", "", 9) + podDoc("web-0", "StatefulSet", "", 100, 9, "")
 	batch := nodeDoc("b1") + podDoc("batch-1", "Deployment", "b1", 1, 3, "")
 	bare := nodeDoc("a1") + doc("v1 Pod", "p", podSpec(0, 3, "nodeName: a1"))
+	claims := func(size, defaults string) string {
+		return "volumeClaimTemplates: [{metadata: {name: v}, spec: {resources: {requests: {storage: " + size + "}}, " + defaults + "}}],"
+	}
+	withClaims := nodeDoc("a1") + of("StatefulSet", "", claims("1Gi", "volumeMode: Filesystem"), 3) + podDoc("web-0", "StatefulSet", "a1", 100, 3, "")
 	runCases(t, []commandCase{
+		{
+			name:    "the defaults of a claim template are no change",
+			cluster: withClaims, manifest: of("StatefulSet", fluxForces, claims("1024Mi", ""), 3),
+			args: "simulate", code: ExitYes, want: "^0 pods started.*is unchanged",
+		},
 		{
 			name:    "Flux does not run an unchanged Job again",
 			cluster: finished, manifest: of("Job", fluxForces, "", 1),

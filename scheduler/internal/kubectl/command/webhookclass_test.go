@@ -49,7 +49,7 @@ func TestClassFromAWebhook(t *testing.T) {
 		{
 			name:    "applying the default again does not change its age",
 			cluster: older, manifest: normal + web(2),
-			args: "simulate", code: ExitYes, want: "^1 pod started, 1 evicted",
+			args: "simulate", code: ExitYes, want: "web-1 +arrives, priority 500",
 		},
 	})
 }

@@ -33,6 +33,12 @@ func exitCode(t *testing.T, args ...string) int {
 	return command.Run(t.Context(), args, genericiooptions.IOStreams{Out: io.Discard, ErrOut: io.Discard})
 }
 
+func victimNames(t *testing.T, args ...string) []string {
+	var out bytes.Buffer
+	command.Run(t.Context(), append(args, "-o", "name"), genericiooptions.IOStreams{Out: &out, ErrOut: io.Discard})
+	return slices.Sorted(strings.Lines(out.String()))
+}
+
 func tempFile(t *testing.T, content string) string {
 	file := filepath.Join(t.TempDir(), "input")
 	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
@@ -82,6 +88,12 @@ func forecast(t *testing.T, r *recording, source ...string) prediction {
 		}
 	}
 	list := ask[explanation.List](t, args...)
+	oneCycle := list.Kind == explanation.Kind && len(list.Workloads) == 0
+	if q.Manifest != "" && !oneCycle {
+		if explained, simulated := victimNames(t, args...), victimNames(t, with("simulate")...); !slices.Equal(explained, simulated) {
+			t.Errorf("explain names the victims %q, and simulate %q", explained, simulated)
+		}
+	}
 	if list.Kind == explanation.Kind {
 		list.Items = append(list.Items, *ask[explanation.Explanation](t, args...))
 	}

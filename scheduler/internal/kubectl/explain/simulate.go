@@ -51,6 +51,9 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	}
 	x.Consequences, x.LeftOut = consequences(s, plan, r, why), leftOut(s, m.LeftOut)
 	x.Degraded = m.Degraded(r)
+	if err := markWithoutManifest(ctx, s, r, &x.Consequences, x.Degraded); err != nil {
+		return nil, err
+	}
 	q := Queue{Plan: plan}
 	if s.Manifest == nil {
 		q.Wanted = func(*preemption.Pod) bool { return true }

@@ -106,6 +106,9 @@ func (s *Situation) ApplyAll(changes []Change, pod *preemption.Pod) (_ *preempti
 		if pod, err = c.apply(s, pod); err != nil {
 			return nil, fmt.Errorf("%q: %w", c.text, err)
 		}
+		if c.OfCluster {
+			s.clusterChanges = append(s.clusterChanges, c)
+		}
 	}
 	return pod, nil
 }
@@ -257,5 +260,5 @@ func (s *Situation) SetBudget(name, namespace string, allowed int32) error {
 			return s.Cluster.SetBudget(&changed)
 		}
 	}
-	return fmt.Errorf("there is no budget %s/%s", namespace, name)
+	return fmt.Errorf("%w %s/%s", errNoBudget, namespace, name)
 }

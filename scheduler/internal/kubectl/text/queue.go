@@ -41,7 +41,7 @@ func (p *Printer) Queue(list *explain.Listed) error {
 				names = append(names, v.Namespace+"/"+v.Name)
 			}
 			most := 2
-			if p.Wide {
+			if p.Wide || p.AllVictims {
 				most = len(names)
 			}
 			t.add(e.Pod.Namespace, e.Pod.Name, e.Pod.Priority, inWords(e.State), cmp.Or(e.Node, "<none>"), e.PDBViolations, cmp.Or(listing(names, most), "<none>"))
@@ -52,15 +52,10 @@ func (p *Printer) Queue(list *explain.Listed) error {
 	w.paragraph("", Sum(list), bold)
 	p.down(w, list.Workloads)
 	p.unchanged(w, list.Consequences)
-	if n := len(list.OtherVictims); n > 0 {
-		var names []string
-		for _, v := range list.OtherVictims {
-			names = append(names, v.Namespace+"/"+v.Name)
-		}
-		w.paragraph("", "Evicted for other pending pods or for replacements: "+listing(names, p.limit(n, 5))+".", plain)
-	}
+	p.otherVictims(w, list.OtherVictims)
+	p.withoutManifest(w, list.Consequences)
 	p.problems(w, list.Consequences, len(list.Workloads), func(x explanation.WorkloadOutcome) bool {
-		return x.Failed || x.NotCreated > 0 || list.Short[explain.KeyOf(x)] || x.Evicted > 0 && x.Reason != ""
+		return x.Failed || x.NotCreated > 0 || list.Short[explain.KeyOf(x)] || explain.LosesVictims(x)
 	})
 	if len(list.LeftOut) > 0 {
 		w.section("Not tried")
@@ -72,6 +67,24 @@ func (p *Printer) Queue(list *explain.Listed) error {
 	}
 	p.warnings(w, list.Warnings)
 	return w.err
+}
+
+func (p *Printer) otherVictims(w *writer, victims []explanation.Reference) {
+	p.nameVictims(w, "Evicted for other pending pods or for replacements", victims)
+}
+
+func (p *Printer) withoutManifest(w *writer, c explanation.Consequences) {
+	p.nameVictims(w, "Also evicted without the manifest", c.VictimsWithoutManifest)
+}
+
+func (p *Printer) nameVictims(w *writer, lead string, victims []explanation.Reference) {
+	var names []string
+	for _, v := range victims {
+		names = append(names, v.Namespace+"/"+v.Name)
+	}
+	if len(names) > 0 {
+		w.paragraph("", lead+": "+listing(names, p.limit(len(names), 5))+".", plain)
+	}
 }
 
 // Sum counts the pods of a queue by state, and those that its workloads lack besides.
