@@ -171,6 +171,7 @@ func (c podClient) remove(ctx context.Context, name string, options metav1.Delet
 	p := c.play
 	return c.requestPod(ctx, requestTime+p.admissionTime, name, func(pod *v1.Pod) error {
 		f, dryRun := p.nextFault(), len(options.DryRun) > 0
+		p.judgeFault(f, pod)
 		if err := p.precede(f, pod); err != nil {
 			return err
 		}

@@ -14,7 +14,7 @@ type fault int
 const (
 	noFault     fault = iota
 	webhookDown       // the request fails
-	busyServer        // flow control refuses it
+	busyServer        // flow control refuses it, and asks for a delay of a second
 	lostAnswer        // the pod is removed, but the scheduler gets an error
 	crash             // the scheduler exits after the PDB has been charged, and the pod stays
 	lateLabel         // the pod gets the label of neverEvict while the request waits
@@ -41,7 +41,7 @@ func (p *play) precede(f fault, pod *v1.Pod) error {
 		return apierrors.NewInternalError(errors.New("failed calling webhook"))
 	case busyServer:
 		p.note(pod.Name, "its request is throttled")
-		return apierrors.NewTooManyRequests("too many requests", 0)
+		return apierrors.NewTooManyRequests("too many requests", 1)
 	case lateLabel:
 		p.note(pod.Name, "labelled for neverEvict")
 		p.updatePod(pod.Name, func(pod *v1.Pod) { pod.Labels[keepLabel] = "true" })

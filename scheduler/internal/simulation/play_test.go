@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -36,7 +37,7 @@ const (
 	failoverTime = 15 * time.Second
 	// quietTime is longer than the plugin's longest back-off and kube-scheduler's own retry.
 	quietTime   = 6 * time.Minute
-	longestPlay = 15 * time.Minute
+	longestPlay = 25 * time.Minute
 )
 
 // pool labels the nodes that preemptors can use.
@@ -52,7 +53,9 @@ type play struct {
 	arrivalsBegan time.Time
 	lastEviction  time.Time
 	evictions     int
-	breaches      []string // the evictions that must not happen
+	breaches      []string    // the evictions that must not happen
+	broken        []*workload // the atomic groups that have lost a pod
+	interrupted   []*workload // those of them for which a request has failed since
 }
 
 // playSeed has preemptors arrive at a full cluster, and returns when the evictions have ended.
@@ -70,10 +73,7 @@ func playSeed(t *testing.T, kind trouble, seed uint64, profile config.KubeSchedu
 		time.Sleep(2 * startTime)
 		go p.keepScheduling(ctx, t)
 		p.locked(func() { p.arrivalsBegan = time.Now() })
-		longestGap := 15 * time.Second
-		if kind.burst {
-			longestGap = 3 * time.Second
-		}
+		longestGap := cmp.Or(kind.longestGap, 15*time.Second)
 		for i := range preemptors {
 			time.Sleep(time.Second/10 + time.Duration(random.Int64N(int64(longestGap))))
 			p.locked(func() { p.addPreemptor(i, random) })
@@ -109,6 +109,9 @@ func (p *play) populate(random *rand.Rand) {
 			milliCPU: 250 << (i % 4), graceSeconds: []int64{1, 30, 30}[random.IntN(3)], scheduler: v1.DefaultSchedulerName}
 		if p.secondScheduler && i%2 == 0 {
 			w.scheduler, w.graceSeconds = secondScheduler, 30 // or DefaultPreemption evicts them every second
+		}
+		if p.atomicVictims && i%3 == 0 { // these get no PDB
+			p.addGroup(w, 1)
 		}
 		workloads = append(workloads, w)
 	}
@@ -147,6 +150,10 @@ func (p *play) addPreemptor(i int, random *rand.Rand) {
 		graceSeconds: 30, scheduler: v1.DefaultSchedulerName, nodeSelector: pool}
 	if p.critical && i%2 == 1 { // as a DaemonSet's pod, it has only one node
 		w.priority, w.nodeSelector = scheduling.SystemCriticalPriority, map[string]string{v1.LabelHostname: fmt.Sprint("node", i)}
+	}
+	if p.gangs && i%3 == 0 {
+		p.addGroup(w, 2)
+		p.addPod(w)
 	}
 	p.addPod(w)
 	p.lastEviction = time.Now() // the quiet time begins no earlier
