@@ -2,9 +2,9 @@ package preemption_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log"
+	"slices"
 
 	"example.com/preemption"
 )
@@ -13,7 +13,7 @@ import (
 // the filter node b. So the worker on node c is evicted, and with it the other worker of its group.
 func Example_protections() {
 	size, whole := preemption.Resources{preemption.CPU: 4000, preemption.PodCount: 110}, preemption.Resources{preemption.CPU: 4000}
-	cluster, err := preemption.NewCluster(preemption.ClusterState{
+	state := preemption.ClusterState{
 		Nodes: []*preemption.Node{
 			{Name: "a", Allocatable: size}, {Name: "b", Allocatable: size, Labels: map[string]string{"reserved-for": "lab"}},
 			{Name: "c", Allocatable: size}, {Name: "d", Allocatable: size},
@@ -24,21 +24,15 @@ func Example_protections() {
 			{Namespace: "shop", Name: "worker-0", NodeName: "c", Requests: whole, Priority: 100, Group: "training"},
 			{Namespace: "shop", Name: "worker-1", NodeName: "d", Requests: whole, Priority: 100, Group: "training"},
 		},
-	})
-	if err != nil {
-		log.Fatal(err)
 	}
 
 	// A PDB covers the selected pods of its own namespace. This one allows no eviction.
-	pdb := &preemption.PodDisruptionBudget{
-		Namespace: "shop", Name: "db", Allowed: 0,
-		Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "db"}},
-	}
-	// Pods of the namespace with Group: "training" are evicted all together, wherever they run.
-	group := &preemption.PodGroup{Namespace: "shop", Name: "training", DisruptionMode: preemption.DisruptAll}
-	if err := errors.Join(cluster.SetBudget(pdb), cluster.SetPodGroup(group)); err != nil {
-		log.Fatal(err)
-	}
+	state.DisruptionBudgets = append(state.DisruptionBudgets, &preemption.PodDisruptionBudget{
+		Namespace: "shop", Name: "db", Allowed: 0, Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "db"}}})
+	// Pods with Group: "training" are evicted all together, wherever they run. Give the group their priority.
+	state.PodGroups = append(state.PodGroups, &preemption.PodGroup{
+		Namespace: "shop", Name: "training", Priority: 100, DisruptionMode: preemption.DisruptAll})
+	state.CustomGroups = true // so that groups work alike on every release of Kubernetes
 	reserved := preemption.NodeFilter("Reserved", func(pod *preemption.Pod, node *preemption.Node) preemption.Status {
 		if owner, ok := node.Labels["reserved-for"]; ok && owner != pod.Namespace {
 			return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) were reserved"}}
@@ -51,11 +45,19 @@ func Example_protections() {
 	}
 
 	web := &preemption.Pod{Namespace: "shop", Name: "web", Priority: 1000, Requests: whole}
-	result, err := evaluator.Preempt(context.Background(), cluster, web)
-	if err != nil {
-		log.Fatal(err)
+	var answers []string
+	for _, state.Release = range preemption.Releases() {
+		cluster, err := preemption.NewCluster(state)
+		if err != nil {
+			log.Fatal(err)
+		}
+		result, err := evaluator.Preempt(context.Background(), cluster, web)
+		if err != nil {
+			log.Fatal(err)
+		}
+		answers = append(answers, fmt.Sprint(result.Outcome, " on ", result.Node, " by deleting ", result.Delete))
 	}
-	fmt.Println(result.Outcome, "on", result.Node, "by deleting", result.Delete)
+	fmt.Println(slices.Compact(answers)) // all releases agree
 
-	// Output: preempt on c by deleting [shop/worker-0 shop/worker-1]
+	// Output: [preempt on c by deleting [shop/worker-0 shop/worker-1]]
 }
