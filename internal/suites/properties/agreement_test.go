@@ -30,7 +30,7 @@ func TestAgreementProperty(t *testing.T) {
 		x, errExamine := e.Examine(t.Context(), c, s.Preemptor)
 		r, errPreempt := e.Preempt(t.Context(), c, s.Preemptor)
 		if errPreempt != nil {
-			if errExamine == nil || errExamine.Error() != errPreempt.Error() || !isOfFlakyFilter(errPreempt) {
+			if errExamine == nil || errExamine.Error() != errPreempt.Error() || !isProvoked(e, errPreempt) {
 				t.Fatalf("Examine: %v, Preempt: %v", errExamine, errPreempt)
 			}
 			return
@@ -54,9 +54,22 @@ func TestAgreementProperty(t *testing.T) {
 	})
 }
 
-func isOfFlakyFilter(err error) bool {
-	var failure *preemption.FilterError
-	return errors.As(err, &failure) && failure.Filter == flaky{}.Name()
+// isProvoked reports whether an error follows from a drawn setting: the flaky filter, or statuses that refuse a
+// node with room.
+func isProvoked(e *preemption.Evaluator, err error) bool {
+	return errors.Is(err, errFlaky) || e.Statuses != nil && errors.Is(err, preemption.ErrNoVictim)
+}
+
+// needDecision ends a case that has no decision. After a provoked error rapid draws another case, and it fails if
+// it finds too few.
+func needDecision(t *rapid.T, e *preemption.Evaluator, err error) {
+	t.Helper()
+	if isProvoked(e, err) {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // failures returns the names of the nodes on which a step failed.
@@ -200,12 +213,7 @@ func TestComposedProperty(t *testing.T) {
 		}
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
-		if isOfFlakyFilter(err) {
-			t.Skip("the drawn filter has failed") // rapid draws another case, and fails if it finds too few
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		needDecision(t, e, err)
 		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
 		prepared, err := preemption.All(e.Filters...).Prepare(s.Preemptor, c)
 		if err != nil {
@@ -275,9 +283,7 @@ func TestRemovedProperty(t *testing.T) {
 		e, w := drawEvaluator(t, s)
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
-		if err != nil {
-			t.Fatal(err)
-		}
+		needDecision(t, e, err)
 		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
 		for i := range x.Nodes {
 			r := &x.Nodes[i]

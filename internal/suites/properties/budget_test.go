@@ -16,9 +16,7 @@ func forEachCandidate(t *testing.T, f func(t *rapid.T, w twin, r *preemption.Nod
 		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
 		x, err := e.Examine(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
-		if err != nil {
-			t.Fatal(err)
-		}
+		needDecision(t, e, err)
 		for i := range x.Nodes {
 			if x.Nodes[i].Candidate != nil {
 				f(t, w, &x.Nodes[i])

@@ -18,20 +18,24 @@ func TestConcurrentQueriesProperty(t *testing.T) {
 		e, _ := drawEvaluator(t, s)
 		c := newCluster(t, s.ClusterState)
 		preemptors := []*preemption.Pod{s.Preemptor, draw.Preemptor(t), draw.Preemptor(t)}
+		failed := func(err error) verdict {
+			if !isProvoked(e, err) {
+				t.Error(err)
+			}
+			return verdict{Reason: err.Error()}
+		}
 		query := func(i int) verdict {
 			p := preemptors[i%len(preemptors)]
 			if i%2 == 0 {
 				r, err := e.Preempt(t.Context(), c, p)
 				if err != nil {
-					t.Error(err)
-					return verdict{}
+					return failed(err)
 				}
 				return verdictOfResult(r)
 			}
 			x, err := e.Examine(t.Context(), c, p)
 			if err != nil {
-				t.Error(err)
-				return verdict{}
+				return failed(err)
 			}
 			return verdictOf(x)
 		}

@@ -25,9 +25,10 @@ func FuzzPreempt(f *testing.F) {
 		c := newCluster(t, s.ClusterState)
 		x, errExamine := e.Examine(context.Background(), c, s.Preemptor)
 		r, errPreempt := e.Preempt(context.Background(), c, s.Preemptor)
-		if errExamine != nil || errPreempt != nil {
+		if (errExamine == nil) != (errPreempt == nil) {
 			t.Fatalf("Examine: %v, Preempt: %v", errExamine, errPreempt)
 		}
+		needDecision(t, e, errExamine)
 		if diff := cmp.Diff(verdictOfResult(&x.Result), verdictOfResult(r)); diff != "" {
 			t.Fatalf("Preempt differs (-Examine +Preempt):\n%s", diff)
 		}

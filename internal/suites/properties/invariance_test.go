@@ -15,13 +15,16 @@ import (
 // decide examines the scenario and puts the decision in words.
 func decide(t *rapid.T, e *preemption.Evaluator, s naive.Case) verdict {
 	x, err := e.Examine(t.Context(), newCluster(t, s.ClusterState), s.Preemptor)
+	if isProvoked(e, err) {
+		return verdict{Outcome: "error", Reason: err.Error()}
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	return verdictOf(x)
 }
 
-// The number of workers changes nothing, sampling included.
+// The number of workers changes nothing, errors and sampling included.
 func TestWorkersProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {

@@ -336,9 +336,8 @@ func TestBestIsNoWorseThanReprieve(t *testing.T) {
 		reprieve.Victims = preemption.VictimsReprieve
 		x, err := e.Examine(context.Background(), c, s.Preemptor)
 		y, err2 := reprieve.Examine(context.Background(), c, s.Preemptor)
-		if err != nil || err2 != nil {
-			t.Fatal(err, err2)
-		}
+		needDecision(t, e, err)
+		needDecision(t, e, err2)
 		for i := range x.Nodes {
 			a, b := x.Nodes[i].Candidate, y.Nodes[i].Candidate
 			if b == nil {

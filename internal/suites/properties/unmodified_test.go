@@ -27,14 +27,11 @@ func TestUnmodifiedProperty(t *testing.T) {
 		}
 		c := newCluster(t, s.ClusterState)
 		check("NewCluster")
-		if _, err := e.Preempt(t.Context(), c, s.Preemptor); err != nil {
-			t.Fatal(err)
-		}
+		_, err := e.Preempt(t.Context(), c, s.Preemptor)
+		needDecision(t, e, err)
 		check("Preempt")
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
-		if err != nil {
-			t.Fatal(err)
-		}
+		needDecision(t, e, err)
 		x.Explain()
 		x.Message()
 		check("Examine")
