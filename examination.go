@@ -22,7 +22,8 @@ type Examination struct {
 	// order of the last extender.
 	Candidates []*Candidate
 	// DecidedBy names the order that told the chosen node from the last of its
-	// rivals, "" if there was no rival or none could.
+	// rivals, "" if there was no rival or none could. If [Evaluator.RecentVictims] has changed the
+	// node, it names the workload that was spared.
 	DecidedBy string
 }
 

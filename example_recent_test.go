@@ -1,0 +1,50 @@
+package preemption_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"time"
+
+	"example.com/preemption"
+)
+
+// Three urgent pods arrive at seven full nodes. The three replicas of web are the youngest pods, so they would
+// all be evicted. With RecentVictims, web keeps two of them.
+func ExampleEvaluator_recentVictims() {
+	oneCPU := preemption.Resources{preemption.CPU: 1000}
+	var state preemption.ClusterState
+	for i, service := range []string{"api", "api", "api", "api", "web", "web", "web"} {
+		node := &preemption.Node{
+			Name: fmt.Sprint("node-", i), Allocatable: preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 110},
+		}
+		state.Nodes = append(state.Nodes, node)
+		state.Pods = append(state.Pods, &preemption.Pod{
+			Namespace: "shop", Name: fmt.Sprint(service, "-", i), NodeName: node.Name, Requests: oneCPU,
+			Owner: preemption.Owner{Kind: "ReplicaSet", Name: service}, Start: time.Unix(int64(i), 0),
+		})
+	}
+	cluster, err := preemption.NewCluster(state)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	var evaluator preemption.Evaluator
+	for i := range 3 {
+		urgent := &preemption.Pod{Name: fmt.Sprint("urgent-", i), Priority: 100, Requests: oneCPU}
+		decision, err := evaluator.Examine(context.Background(), cluster, urgent)
+		if err != nil {
+			log.Fatal(err)
+		}
+		if err := cluster.Commit(&decision.Result); err != nil {
+			log.Fatal(err)
+		}
+		evaluator.RecentVictims = append(evaluator.RecentVictims, decision.Delete...)
+		fmt.Println(decision.Delete, decision.DecidedBy)
+	}
+
+	// Output:
+	// [shop/web-6] latest start
+	// [shop/api-3] sparing ReplicaSet/web in namespace shop, which has recent victims
+	// [shop/api-2] sparing ReplicaSet/web in namespace shop, which has recent victims
+}

@@ -1,0 +1,294 @@
+package bursts
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
+	"example.com/preemption/internal/testkit/world"
+	"example.com/preemption/preemptiontest"
+)
+
+// A definition is the rule, written out over all pods and all candidates. Its pods have UIDs.
+type definition struct {
+	cluster *preemption.Cluster
+	recent  []*preemption.Pod
+	orders  []preemption.Order
+}
+
+func sameWorkload(a, b *preemption.Pod) bool {
+	return a.Owner != preemption.Owner{} && a.Owner == b.Owner && a.Namespace == b.Namespace
+}
+
+func toDelete(k *preemption.Candidate) []*preemption.Pod {
+	return slices.DeleteFunc(k.Pods(), func(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating })
+}
+
+// siblings returns the UIDs of those pods that belong to the workload of one.
+func siblings(one *preemption.Pod, pods []*preemption.Pod) map[string]bool {
+	uids := make(map[string]bool)
+	for _, p := range pods {
+		if sameWorkload(one, p) {
+			uids[p.UID] = true
+		}
+	}
+	return uids
+}
+
+// depleted reports whether a candidate depletes some workload, and one that has recent victims.
+func (d definition) depleted(k *preemption.Candidate) (some, withRecentVictims bool) {
+	for _, victim := range toDelete(k) {
+		before, lost := siblings(victim, d.recent), siblings(victim, slices.Concat(d.recent, toDelete(k)))
+		running := 0
+		for _, n := range d.cluster.Nodes() {
+			for _, p := range d.cluster.PodsOn(n) {
+				if sameWorkload(victim, p) && p.Termination == preemption.NotTerminating && !lost[p.UID] {
+					running++
+				}
+			}
+		}
+		if !before[victim.UID] && running < len(lost) {
+			some = true
+			withRecentVictims = withRecentVictims || len(before) > 0
+		}
+	}
+	return some, withRecentVictims
+}
+
+func (d definition) equallyCheap(k, best *preemption.Candidate) bool {
+	for i, o := range d.orders {
+		finalStart := i == len(d.orders)-1 && o.Name == preemption.LatestStart.Name
+		if !finalStart && o.Compare(k, best) != 0 {
+			return false
+		}
+	}
+	return len(toDelete(k)) <= len(toDelete(best))
+}
+
+// choose also names the branch of the rule that decides.
+func (d definition) choose(candidates []*preemption.Candidate) (*preemption.Candidate, string) {
+	best, _ := preemption.PickOneNode(candidates, d.orders...)
+	if _, again := d.depleted(best); !again {
+		return best, "the best is harmless"
+	}
+	var harmless, tolerable []*preemption.Candidate
+	for _, k := range candidates {
+		if !d.equallyCheap(k, best) {
+			continue
+		}
+		some, again := d.depleted(k)
+		if !some {
+			harmless = append(harmless, k)
+		}
+		if !again {
+			tolerable = append(tolerable, k)
+		}
+	}
+	if k, _ := preemption.PickOneNode(harmless, d.orders...); k != nil {
+		return k, "another depletes nothing"
+	}
+	if k, _ := preemption.PickOneNode(tolerable, d.orders...); k != nil {
+		return k, "another depletes nothing with recent victims"
+	}
+	return best, "no other will do"
+}
+
+// tiedCluster has few distinct priorities, sizes and starts, so that many candidates tie.
+func tiedCluster(r *rand.Rand) (state preemption.ClusterState) {
+	nodes := []int{3, 6, 12, 70}[r.IntN(4)]
+	owners := 1 + r.IntN(nodes)
+	state.PodGroups = []*preemption.PodGroup{{Namespace: "a", Name: "job", DisruptionMode: preemption.DisruptAll}}
+	state.DisruptionBudgets = []*preemption.PodDisruptionBudget{{
+		Namespace: "a", Name: "x", Allowed: r.Int32N(3), Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "x"}},
+	}}
+	for i := range nodes {
+		node := newNode(i, 3000)
+		node.Labels = map[string]string{"zone": fmt.Sprint(i)}
+		state.Nodes = append(state.Nodes, node)
+		for j := range 3 {
+			name := fmt.Sprint("pod-", i, "-", j)
+			p := &preemption.Pod{
+				Namespace: []string{"a", "b"}[r.IntN(2)], Name: name, UID: name, NodeName: node.Name,
+				Owner:    preemption.Owner{Kind: "StatefulSet", Name: fmt.Sprint("set-", r.IntN(owners))},
+				Labels:   map[string]string{"app": []string{"x", "y", "z"}[r.IntN(3)]},
+				Priority: r.Int32N(5) / 4, Cost: r.Int64N(5) / 4, Start: time.Unix(1+r.Int64N(5), 0),
+				Requests: preemption.Resources{preemption.CPU: 1000},
+			}
+			switch r.IntN(15) {
+			case 0:
+				p.Owner = preemption.Owner{}
+			case 1:
+				p.Termination = preemption.TerminatingOther
+			case 2:
+				p.Namespace, p.Group, p.Priority = "a", "job", 0
+			}
+			state.Pods = append(state.Pods, p)
+		}
+	}
+	return state
+}
+
+// anyEvaluator has up to two of all kinds of settings.
+func anyEvaluator(r *rand.Rand) (e preemption.Evaluator) {
+	hooks := world.Hooks()
+	for range r.IntN(3) {
+		hooks[r.IntN(len(hooks))].Set(&e)
+	}
+	if len(e.Orders) == 0 {
+		e.Orders = preemption.DefaultOrders()
+		e.Victims = cmp.Or(e.Victims, preemption.VictimPolicy(r.IntN(2)))
+	} else {
+		e.Victims = preemption.VictimsReprieve // VictimsBest refuses custom orders
+	}
+	return e
+}
+
+// follow lets the cluster learn of an eviction in one of the ways that a scheduler meets, or not at all.
+func follow(t *testing.T, r *rand.Rand, c *preemption.Cluster, victim *preemption.Pod) {
+	next := victim.Clone()
+	switch r.IntN(5) {
+	case 0:
+		next.Termination = preemption.TerminatingByPreemption
+		check(t, c.UpdatePod(next))
+	case 1:
+		next.UID += "+"
+		check(t, c.UpdatePod(next))
+	case 2:
+		next.UID += "+"
+		next.Name += "+"
+		check(t, c.RemovePod(victim.Namespace, victim.Name))
+		check(t, c.AddPod(next))
+	case 3:
+		next.Owner = preemption.Owner{}
+		check(t, c.UpdatePod(next))
+	}
+}
+
+func TestChoiceFollowsTheDefinition(t *testing.T) {
+	t.Parallel()
+	branches := make(map[string]int)
+	for seed := range uint64(size.Of(400, 6000)) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		c, e := fixture.NewCluster(t, tiedCluster(r)), anyEvaluator(r)
+		for step := range 10 {
+			pod := urgent(step, 1000+1000*r.Int64N(2))
+			pod.Labels = map[string]string{"app": "x"}
+			result, branch := decideAndCompare(t, fmt.Sprintf("seed %d, step %d", seed, step), e, c, pod)
+			if result == nil {
+				continue
+			}
+			branches[branch]++
+			e.RecentVictims = append(e.RecentVictims, result.Delete...)
+			if r.IntN(4) == 0 {
+				c = c.Clone()
+				check(t, c.Commit(result))
+				continue
+			}
+			for _, victim := range result.Delete {
+				follow(t, r, c, victim)
+			}
+		}
+	}
+	t.Log(branches)
+	if len(branches) != 4 {
+		t.Errorf("the cases reach only these of the rule's four branches: %v", branches)
+	}
+}
+
+// decideAndCompare holds Preempt and Examine to the definition. It returns nil if there are no victims.
+func decideAndCompare(t *testing.T, where string, e preemption.Evaluator, c *preemption.Cluster, pod *preemption.Pod) (*preemption.Result, string) {
+	plain := e
+	plain.RecentVictims = nil
+	before, err := plain.Examine(t.Context(), c, pod)
+	check(t, err)
+	examined, err := e.Examine(t.Context(), c, pod)
+	check(t, err)
+	result, err := e.Preempt(t.Context(), c, pod)
+	check(t, err)
+	if got, want := world.Decision(result, nil), world.Decision(&examined.Result, nil); got != want || result.Outcome != before.Outcome {
+		t.Fatalf("%s: Preempt says %s, Examine says %s, and without the rule the outcome is %s", where, got, want, before.Outcome)
+	}
+	if result.Outcome != preemption.OutcomePreempt {
+		return nil, ""
+	}
+	want, branch := definition{c, e.RecentVictims, e.Orders}.choose(before.Candidates)
+	if result.Node != want.Node || !slices.Equal(result.Delete, toDelete(want)) {
+		t.Fatalf("%s: evicts %v, want %v, because %s", where, result.Delete, toDelete(want), branch)
+	}
+	if named := strings.Contains(examined.Explain(), "sparing StatefulSet/"); named != (want.Node != before.Node) {
+		t.Fatalf("%s: %s, but the choice is explained by %q", where, branch, examined.DecidedBy)
+	}
+	return result, branch
+}
+
+// damagedService has the last replica of a service on node-1, and an older pod on node-0.
+func damagedService() (preemption.ClusterState, preemption.Evaluator) {
+	web, cpu := preemption.Owner{Kind: "ReplicaSet", Name: "web"}, preemption.Resources{preemption.CPU: 1000}
+	return preemption.ClusterState{
+		Nodes: []*preemption.Node{newNode(0, 1000), newNode(1, 1000)},
+		Pods: []*preemption.Pod{
+			{Name: "batch", NodeName: "node-0", Requests: cpu, Start: time.Unix(1, 0)},
+			{Name: "web-2", NodeName: "node-1", Requests: cpu, Start: time.Unix(2, 0), Owner: web},
+		},
+	}, preemption.Evaluator{RecentVictims: []*preemption.Pod{{Name: "web-1", Owner: web}}}
+}
+
+func TestExtenderIsCalledOnce(t *testing.T) {
+	state, e := damagedService()
+	calls := 0
+	e.Extenders = []preemption.Extender{{Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+		calls++
+		return all, nil
+	}}}
+	for name, decide := range fixture.BothWays(&e) {
+		calls = 0
+		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
+		check(t, err)
+		if calls != 1 || r.Node.Name != "node-0" {
+			t.Errorf("%s evicts %v after %d calls, want batch after one", name, r.Delete, calls)
+		}
+	}
+}
+
+func TestContrastAndCheckResultKnowTheRule(t *testing.T) {
+	state, e := damagedService()
+	e.Victims, e.Contrast = preemption.VictimsBest, true
+	c := fixture.NewCluster(t, state)
+	r, err := e.Preempt(t.Context(), c, urgent(0, 1000))
+	check(t, err)
+	if r.Node.Name != "node-0" || r.Contrast.Upstream.Node.Name != "node-1" {
+		t.Errorf("evicts %v, and %v; want batch and web-2", r.Delete, r.Contrast)
+	}
+	check(t, preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{Evaluator: e, Most: 8}))
+}
+
+func TestTenantsIgnoreRecentVictims(t *testing.T) {
+	state, e := damagedService()
+	state.Queues = []*preemption.Queue{{Name: "team"}}
+	for name, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
+		check(t, err)
+		if r.Node.Name != "node-1" {
+			t.Errorf("%s evicts %v, want the youngest pod", name, r.Delete)
+		}
+	}
+}
+
+func TestNilEntryIsAnError(t *testing.T) {
+	state, e := damagedService()
+	e.RecentVictims = append(e.RecentVictims, nil)
+	for name, decide := range fixture.BothWays(&e) {
+		_, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
+		if err == nil || !strings.Contains(err.Error(), "RecentVictims[1] is nil") {
+			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}
