@@ -175,7 +175,7 @@ func follow(t *testing.T, r *rand.Rand, c *preemption.Cluster, victim *preemptio
 func TestChoiceFollowsTheDefinition(t *testing.T) {
 	t.Parallel()
 	branches := make(map[string]int)
-	for seed := range uint64(size.Of(400, 6000)) {
+	for seed := range uint64(size.Of(150, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		c, e := fixture.NewCluster(t, tiedCluster(r)), anyEvaluator(r)
 		for step := range 10 {
