@@ -38,8 +38,8 @@ func TestReleases(t *testing.T) {
 			t.Errorf("Before does not put %v after %v and at most at the newest", r, known[i])
 		}
 	}
-	// From 1.36 on every release has recorded answers to be held to.
-	if recorded := slices.Sorted(maps.Values(replay.Releases)); !slices.Equal(known[4:], recorded) {
+	// From 1.35 on every release has recorded answers to be held to.
+	if recorded := slices.Sorted(maps.Values(replay.Releases)); !slices.Equal(slices.Sorted(slices.Values(known[3:])), recorded) {
 		t.Errorf("Releases() = %v, recorded are answers of %v", known, recorded)
 	}
 	if newest := known[len(known)-1]; newest.String() != preemption.ReleaseNewest.String() {

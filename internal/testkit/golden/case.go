@@ -8,6 +8,7 @@ import (
 
 // The releases that cases have answers for, as the keys of [Case.Want].
 const (
+	Release135 = "v1.35.4" // recorded once; the repository has no judge of it
 	Release136 = "v1.36.1"
 	Release137 = "v1.37.2"
 	Release138 = "v1.38.0-beta.0"

@@ -13,6 +13,7 @@ import (
 
 // Releases maps the releases of recorded answers to ours.
 var Releases = map[string]preemption.Release{
+	golden.Release135: preemption.Release135,
 	golden.Release136: preemption.Release136,
 	golden.Release137: preemption.Release137,
 	golden.Release138: preemption.Release138,
