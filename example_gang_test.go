@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log"
 	"math"
+	"slices"
 	"time"
 
 	"example.com/preemption"
@@ -284,23 +285,48 @@ func ExamplePodGroup_shrinkButNeverEnd() {
 }
 
 // Quotas count GPUs in thousandths. A filter adds that a share has to fit on one device: here 600 are
-// free, but on two.
+// free, but on two. A nominee holds its device, so that nobody else takes it. examples/devices has
+// the whole cycle, with gangs and the check before binding.
 func ExampleQueue_sharedGPUs() {
 	queues := []*preemption.Queue{{Name: "ads", Guarantee: gpus(1000)}, {Name: "research", Guarantee: gpus(1000)}}
-	device := map[string]int{"notebook": 0, "sweep": 1}
+	device := map[string]int{"notebook": 0, "sweep": 1} // of every bound or nominated pod
 	c := gpuCluster(2000, queues, nil, job("research", "notebook", "n", 5, 700), job("research", "sweep", "n", 1, 700))
-	oneDevice := func(p *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) preemption.Status {
-		var used [2]int64
-		for _, other := range pods {
-			used[device[other.Name]] += other.Requests["gpu"]
+	choose := func(p *preemption.Pod, others []*preemption.Pod) int {
+		free := []int64{1000, 1000}
+		for _, other := range others {
+			held, known := device[other.Name]
+			if !known {
+				log.Fatalf("%s has no device", other)
+			}
+			free[held] -= other.Requests["gpu"]
 		}
-		if min(used[0], used[1])+p.Requests["gpu"] > 1000 {
+		return slices.IndexFunc(free, func(amount int64) bool { return amount >= p.Requests["gpu"] })
+	}
+	oneDevice := func(p *preemption.Pod, _ *preemption.Node, others []*preemption.Pod) preemption.Status {
+		if choose(p, others) < 0 {
 			return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"no device has room"}}
 		}
 		return preemption.Status{}
 	}
-	filters := append(preemption.DefaultFilters(), preemption.PodsFilter("OneDevice", true, oneDevice))
-	printDecision(preemption.Evaluator{Filters: filters}, c, job("ads", "rank", "", 0, 500))
+	e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), preemption.PodsFilter("OneDevice", true, oneDevice))}
+	r := printDecision(e, c, job("ads", "rank", "", 0, 500))
+
+	// The device is chosen among the pods that stay.
+	gone := slices.Concat(r.Delete, r.Terminating, r.ClearNominations)
+	others := slices.Concat(c.PodsOn(r.Node), c.NominatedTo(r.Node.Name))
+	device["rank"] = choose(r.Preemptor, slices.DeleteFunc(others, func(p *preemption.Pod) bool { return slices.Contains(gone, p) }))
+	fmt.Println("rank holds device", device["rank"])
+	if err := c.Commit(r); err != nil {
+		log.Fatal(err)
+	}
+
+	// The victim leaves. By the sums its replacement would fit.
+	if err := c.RemovePod("research", "sweep"); err != nil {
+		log.Fatal(err)
+	}
+	printDecision(e, c, job("research", "sweep-2", "", 1, 700))
 	// Output:
 	// rank: preempt [research/sweep]
+	// rank holds device 1
+	// sweep-2: unhelpful []
 }
