@@ -13,8 +13,9 @@
 //	go run ./examples/openb -nodes 100 -seed 7 -json
 //	go run ./examples/openb -best -trace DIR
 //
-// GPUs are counted in thousandths and pooled per node, which ignores the limits
-// of each device. But for latencies the output depends on the flags alone.
+// A pod takes a share of one GPU, or whole GPUs, and a custom filter checks each device. The
+// report says how often the nodes' sums alone would have misled. But for latencies the output
+// depends on the flags alone.
 package main
 
 import (

@@ -113,7 +113,18 @@ func TestStreamAddsUp(t *testing.T) {
 	byNamespace := make(map[bool]int) // whether it is the stream's
 	for _, node := range w.cluster.Nodes() {
 		used := make(preemption.Resources)
+		onGPU := make([]int64, node.Allocatable[trace.GPU]/1000)
 		for _, p := range w.cluster.PodsOn(node) {
+			gpus := p.Object.(*placedPod).gpus
+			if len(gpus) == 0 && p.Requests[trace.GPU] > 0 {
+				t.Errorf("%s has no GPU", p)
+			}
+			for _, i := range gpus {
+				onGPU[i] += p.Requests[trace.GPU] / int64(len(gpus))
+				if onGPU[i] > 1000 {
+					t.Errorf("node %s: %s overcommits GPU %d", node.Name, p, i)
+				}
+			}
 			byNamespace[p.Namespace == streamNamespace]++
 			used[preemption.PodCount]++
 			for name, amount := range p.Requests {

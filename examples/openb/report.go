@@ -27,6 +27,7 @@ type summary struct {
 	Victims      int            `json:"victims"`
 	Violations   int            `json:"violations"`
 	VictimsByQoS map[string]int `json:"victimsByQoS"`
+	WrongBySums  int            `json:"wrongBySums"`
 	Latency      latency        `json:"latency"`
 }
 
@@ -51,6 +52,7 @@ func writeJSON(out io.Writer, cfg config, w *world, t *tally) error {
 		Unhelpful:    t.unhelpful,
 		Victims:      t.victims,
 		Violations:   t.violations,
+		WrongBySums:  t.falseFits + t.vainPreemptions,
 		VictimsByQoS: make(map[string]int),
 	}
 	for _, class := range trace.Classes {
@@ -78,6 +80,7 @@ func writeReport(out io.Writer, cfg config, w *world, t *tally) error {
 	var b strings.Builder
 	describe(&b, cfg, w)
 	outcomes(&b, t)
+	wrongBySums(&b, t)
 	victims(&b, t)
 	if cfg.best {
 		contrast(&b, t)
@@ -89,8 +92,8 @@ func writeReport(out io.Writer, cfg config, w *world, t *tally) error {
 }
 
 func describe(b *strings.Builder, cfg config, w *world) {
-	fmt.Fprintf(b, `%s: %d of its %d nodes. GPUs are counted in
-thousandths and pooled per node, which ignores the limits of each device.
+	fmt.Fprintf(b, `%s: %d of its %d nodes. A pod takes a share
+of one GPU, or whole GPUs, and has to fit on single devices.
 
 %d of the trace's %d pods are placed by best fit; the others found no room.
 Taken are %s of the CPUs, %s of the memory, %s of the GPUs.
@@ -117,6 +120,14 @@ func outcomes(b *strings.Builder, t *tally) {
 		{"fitted without evictions", t.fits},
 		{"preempted", t.preempted},
 		{"could not be helped", t.unhelpful},
+	})
+}
+
+func wrongBySums(b *strings.Builder, t *tally) {
+	fmt.Fprintf(b, "\n== Sums alone would have got %d of %d decisions wrong ==\n\n", t.falseFits+t.vainPreemptions, t.decisions)
+	chart(b, []line{
+		{"fits, but no GPU has room", t.falseFits},
+		{"preempts, and still none has", t.vainPreemptions},
 	})
 }
 

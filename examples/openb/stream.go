@@ -19,6 +19,10 @@ type tally struct {
 	latencies                             []time.Duration // of every decision
 	unhelped                              []unhelped
 
+	// By the nodes' sums alone, so many pods would have been told that they fit, or would have
+	// preempted, on a node where no GPU has room for them.
+	falseFits, vainPreemptions int
+
 	// Beside kube-scheduler's decisions: how many are better, by which order, and how
 	// many pods it would have evicted from the same cluster each time.
 	better          map[string]int
@@ -40,7 +44,7 @@ type clock func() time.Duration
 // evaluator decides by kube-scheduler's policy, or by the best victims with
 // kube-scheduler's decision beside it.
 func evaluator(best bool) *preemption.Evaluator {
-	e := &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), gpuModels())}
+	e := &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), gpuModels(), singleGPUs())}
 	if best {
 		e.Victims, e.Budgets, e.Contrast = preemption.VictimsBest, preemption.BudgetsExact, true
 	}
@@ -52,6 +56,8 @@ func evaluator(best bool) *preemption.Evaluator {
 func stream(ctx context.Context, w *world, evaluator *preemption.Evaluator, pods int, seed uint64, now clock, done func(int)) (*tally, error) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	t := &tally{victimsByQoS: make(map[string]int), better: make(map[string]int)}
+	bySums := *evaluator
+	bySums.Filters, bySums.Contrast = append(preemption.DefaultFilters(), gpuModels()), false
 	for i := range pods {
 		pending := w.arrive(&w.pods[random.IntN(len(w.pods))])
 
@@ -63,6 +69,9 @@ func stream(ctx context.Context, w *world, evaluator *preemption.Evaluator, pods
 		t.latencies = append(t.latencies, now()-started)
 
 		t.count(decision)
+		if err := t.countBySums(ctx, &bySums, w.cluster, pending); err != nil {
+			return nil, err
+		}
 		if decision.Outcome == preemption.OutcomeUnhelpful {
 			if err := t.remember(ctx, evaluator, w.cluster, pending); err != nil {
 				return nil, err
@@ -94,9 +103,23 @@ func (t *tally) count(decision *preemption.Result) {
 			}
 		}
 		for _, victim := range decision.Delete {
-			t.victimsByQoS[victim.Object.(*trace.Pod).QoS]++
+			t.victimsByQoS[victim.Object.(*placedPod).QoS]++
 		}
 	}
+}
+
+// countBySums asks an evaluator that lacks the filter for single GPUs, and counts a wrong answer.
+func (t *tally) countBySums(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, pending *preemption.Pod) error {
+	decision, err := e.Preempt(ctx, c, pending)
+	if err != nil || !strands(c, decision) {
+		return err
+	}
+	if decision.Outcome == preemption.OutcomeFits {
+		t.falseFits++
+	} else {
+		t.vainPreemptions++
+	}
+	return nil
 }
 
 // remember asks again for the reasons, which Preempt does not collect.

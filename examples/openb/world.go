@@ -50,7 +50,8 @@ func newWorld(source trace.Source, nodeCount int) (*world, error) {
 		w.total = room{w.total.gpu + n.GPU, w.total.cpu + n.CPU, w.total.memory + n.Memory, w.total.seats + trace.PodsPerNode}
 	}
 	var known apps
-	for i, at := range trace.BestFit(nodes, pods) {
+	where, gpus := trace.BestFitOnGPUs(nodes, pods)
+	for i, at := range where {
 		if at < 0 {
 			continue
 		}
@@ -58,7 +59,7 @@ func newWorld(source trace.Source, nodeCount int) (*world, error) {
 		app := known.of(p)
 		app.replicas++
 		app.healthy++
-		state.Pods = append(state.Pods, running(p, app, nodes[at].Name))
+		state.Pods = append(state.Pods, running(p, app, nodes[at].Name, gpus[i]))
 		w.used = room{w.used.gpu + p.GPU, w.used.cpu + p.CPU, w.used.memory + p.Memory, w.used.seats + 1}
 	}
 	for _, a := range known.list {
@@ -74,7 +75,7 @@ func newWorld(source trace.Source, nodeCount int) (*world, error) {
 }
 
 // running is a pod of the trace on its node.
-func running(p *trace.Pod, app *app, node string) *preemption.Pod {
+func running(p *trace.Pod, app *app, node string, gpus []int) *preemption.Pod {
 	return &preemption.Pod{
 		Namespace: app.name,
 		Name:      p.Name,
@@ -84,7 +85,7 @@ func running(p *trace.Pod, app *app, node string) *preemption.Pod {
 		Requests:  p.Requests(),
 		NodeName:  node,
 		Start:     p.Created,
-		Object:    p,
+		Object:    &placedPod{p, gpus},
 	}
 }
 
@@ -114,7 +115,9 @@ func (w *world) apply(pending *preemption.Pod, decision *preemption.Result) erro
 			return err
 		}
 	}
+	node, row := w.cluster.Node(decision.Node.Name), pending.Object.(*trace.Pod)
 	bound := *pending
+	bound.Object = &placedPod{row, gpusBeside(node, w.cluster.PodsOn(node)).Choose(row)}
 	bound.NodeName = decision.Node.Name
 	bound.Start = streamStart.Add(time.Duration(w.arrived) * time.Second)
 	return w.cluster.AddPod(&bound)

@@ -25,6 +25,11 @@ func (r room) compare(o room) int {
 // least room: the fewest GPUs, then least CPU, then least memory. It returns the
 // index of each pod's node, -1 where a pod fits nowhere.
 func BestFit(nodes []Node, pods []Pod) []int {
+	return bestFit(nodes, pods, func(_, _ int) bool { return true }, func(_, _ int) {})
+}
+
+// bestFit takes only the nodes that feasible accepts, and tells placed of each choice.
+func bestFit(nodes []Node, pods []Pod, feasible func(pod, node int) bool, placed func(pod, node int)) []int {
 	rooms := make([]room, len(nodes))
 	for i, n := range nodes {
 		rooms[i] = room{n.GPU, n.CPU, n.Memory, PodsPerNode}
@@ -37,12 +42,13 @@ func BestFit(nodes []Node, pods []Pod) []int {
 			if !r.takes(p) || len(p.Models) > 0 && !slices.Contains(p.Models, nodes[j].Model) {
 				continue
 			}
-			if best < 0 || r.without(p).compare(rooms[best].without(p)) < 0 {
+			if (best < 0 || r.without(p).compare(rooms[best].without(p)) < 0) && feasible(i, j) {
 				best = j
 			}
 		}
 		if where[i] = best; best >= 0 {
 			rooms[best] = rooms[best].without(p)
+			placed(i, best)
 		}
 	}
 	return where
