@@ -45,3 +45,16 @@ func TestPodGoesToItsNominatedNode(t *testing.T) {
 		t.Errorf("the outcome is %s with %+v and error %v, want a fit on b", outcome, c, err)
 	}
 }
+
+// One of the node's two GPUs has failed under a pod that cannot be evicted.
+func TestLostGPUMattersOnlyToPodsThatWantOne(t *testing.T) {
+	nodes := []node{{
+		Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 1}},
+		pods: []*preemption.Pod{pod("train", "a", 1000, 2), pod("batch", "a", 0, 0)},
+	}}
+	for gpus, want := range []preemption.Outcome{preemption.OutcomeFits, preemption.OutcomeUnhelpful} {
+		if got, _, err := preempt(pod("web", "", 100, int64(gpus)), nodes, nil); err != nil || got != want {
+			t.Errorf("with %d GPUs the outcome is %s with error %v, want %s", gpus, got, err, want)
+		}
+	}
+}
