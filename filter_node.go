@@ -5,7 +5,8 @@ import (
 	"strconv"
 )
 
-// Filters that look at the node alone: no eviction changes their answer.
+// Filters that look at the node alone: no eviction changes their answer. The exception in this file
+// is NodePorts, since an eviction can free a port.
 
 // NodeFilter returns a filter of that name that is a function of the preemptor
 // and the node alone: whatever pods are on the node, its answer is the same. The
@@ -90,7 +91,7 @@ func namingTaint(preemptor *Pod, node *Node) Status {
 }
 
 // nodeRule returns a built-in filter of kube-scheduler's name that gives one
-// reason to refuse.
+// reason to refuse. It may read only the fields of a pod that alike compares.
 func nodeRule(name, reason string, refuses func(preemptor *Pod, node *Node) bool) nodeFilter {
 	refusal := Status{Unresolvable, name, []string{reason}}
 	return nodeFilter{name: name, builtin: true, answer: func(preemptor *Pod, node *Node) Status {
