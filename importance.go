@@ -41,8 +41,12 @@ func CompareImportance(a, b *Victim) int {
 	return cmp.Compare(b.Pods[0].UID, a.Pods[0].UID)
 }
 
-// MoreImportantVictim reports whether a is more important than b by
-// [CompareImportance].
+// MoreImportantVictim reports whether a is more important than b, and so is the first to be spared.
+// A pod of priority 100 is more important than one of priority 10. Of two pods with the same priority, the
+// one that started at 9:00 is more important than the one that started at 10:00.
+//
+// The higher priority decides first. Then a group beats a single pod, and a larger group a smaller one.
+// Then come the earlier start and the lower UID. [CompareImportance] is the same order as a three-way comparison.
 func MoreImportantVictim(a, b *Victim) bool { return CompareImportance(a, b) > 0 }
 
 // sortByImportance puts the most important victims first, by compare or, if that
