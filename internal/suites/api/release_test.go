@@ -21,7 +21,7 @@ func TestParseRelease(t *testing.T) {
 			t.Errorf("ParseRelease(%q) = %v, %v; want %v", s, got, err, want)
 		}
 	}
-	for _, s := range []string{"1.31", "1.39", "1.3", "1.360", "1.36.", "1.36.x", "1.36.1x", "1.36x", "1.36-1", "1. 36", "1.+36", "01.36", "2.36", "vv1.36", "v", "37", " 1.37", "1.37 "} {
+	for _, s := range []string{"1.31", "1.99", "1.3", "1.360", "1.36.", "1.36.x", "1.36.1x", "1.36x", "1.36-1", "1. 36", "1.+36", "01.36", "2.36", "vv1.36", "v", "37", " 1.37", "1.37 "} {
 		if got, err := preemption.ParseRelease(s); err == nil {
 			t.Errorf("ParseRelease(%q) = %v, want an error", s, got)
 		}

@@ -19,7 +19,7 @@ func Unspecified(c *golden.Case, release string) string {
 	if len(c.Gang) > 0 && release == golden.Release136 {
 		return "preempting groups are not recorded"
 	}
-	if release == golden.Release138 {
+	if !golden.Before(release, golden.Release138) {
 		return ""
 	}
 

@@ -86,10 +86,11 @@ var base = shape{
 // family is a name with a shape, and the releases that define the answers to
 // such cases.
 type family struct {
-	name     string
-	shape    shape
-	releases []string // nil: all
-	weight   int      // how often it has its turn; 0 means once
+	name   string
+	shape  shape
+	since  string // the first release, "" for all
+	only   string // the only release, "" for all
+	weight int    // how often it has its turn; 0 means once
 }
 
 // families holds all families in the order in which Families lists them.
@@ -163,15 +164,15 @@ var families = []family{
 		s.groups, s.nodes, s.nominated, s.roomy = span{1, 2}, span{2, 4}, 0.1, 0.3
 		s.podAffinity, s.spread = 0.8, 0.8
 	})},
-	{name: "ownpriority", weight: 2, releases: []string{golden.Release137}, shape: with(func(s *shape) {
+	{name: "ownpriority", weight: 2, only: golden.Release137, shape: with(func(s *shape) {
 		s.groups, s.composites, s.chains, s.strays = span{1, 4}, span{0, 4}, 0.6, 0.1
 		s.unlike, s.budgets = 0.4, span{0, 1}
 	})},
-	{name: "gang", releases: []string{golden.Release137, golden.Release138}, shape: with(func(s *shape) {
+	{name: "gang", since: golden.Release137, shape: with(func(s *shape) {
 		s.gang, s.groups, s.ports, s.budgets, s.nodes = span{1, 4}, span{0, 2}, 0.1, span{0, 2}, span{1, 4}
 	})},
-	{name: "ties", releases: []string{golden.Release138}, shape: with(func(s *shape) { s.starts, s.budgets = coarse, span{0, 2} })},
-	{name: "nilstart", releases: []string{golden.Release138}, shape: with(func(s *shape) { s.starts, s.budgets = missing, span{0, 2} })},
+	{name: "ties", since: golden.Release138, shape: with(func(s *shape) { s.starts, s.budgets = coarse, span{0, 2} })},
+	{name: "nilstart", since: golden.Release138, shape: with(func(s *shape) { s.starts, s.budgets = missing, span{0, 2} })},
 }
 
 // with returns the base shape with changes.
@@ -197,7 +198,7 @@ func Families() []string { return names(func(family) bool { return true }) }
 // release, as no rule that they meet is left open there. In 1.36 groups count
 // as well: the pods in them are to be judged one by one.
 func FamiliesOf(release string) []string {
-	return names(func(f family) bool { return f.releases == nil || slices.Contains(f.releases, release) })
+	return names(func(f family) bool { return !golden.Before(release, f.since) && (f.only == "" || f.only == release) })
 }
 
 // turns returns the families of a release in the order of their turns.

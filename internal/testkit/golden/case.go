@@ -14,6 +14,9 @@ const (
 	Release138 = "v1.38.0-beta.0"
 )
 
+// Before reports whether one of these releases is older than another. Minors have two digits, so they sort as text.
+func Before(release, other string) bool { return release < other }
+
 // Case is one situation and the answer of every release that defines one.
 //
 // Lists keep the order in which the scheduler is to see them, with one

@@ -26,8 +26,10 @@ const GPU = "example.com/gpu"
 
 // Minor resolves the zero value.
 func (w Case) Minor() preemption.Release {
-	return cmp.Or(w.Release, preemption.Release138)
+	return cmp.Or(w.Release, releases[len(releases)-1])
 }
+
+var releases = preemption.Releases()
 
 // Before reports whether the release is older than a minor, such as "1.37".
 func (w Case) Before(minor string) bool { return w.Minor().String() < minor }

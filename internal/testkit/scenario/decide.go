@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"example.com/preemption"
@@ -39,8 +40,11 @@ func (w *world) commit(b *Block) (string, error) {
 	if len(texts) > 1 {
 		return text + "\n" + Disagreement + " release: what they decide cannot be carried out as one", nil
 	}
-	w.model = modelOf(w.clusters[newest])
-	for _, r := range releases[:len(releases)-len(usual)] { // the older ones follow
+	w.model = modelOf(w.clusters[usual[len(usual)-1]])
+	for _, r := range releases { // the others follow
+		if slices.Contains(usual, r) {
+			continue
+		}
 		if w.clusters[r], err = preemption.NewCluster(w.model.state(r)); err != nil {
 			return "", err
 		}

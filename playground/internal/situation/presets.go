@@ -1,6 +1,12 @@
 package situation
 
-import "fmt"
+import (
+	"fmt"
+
+	"example.com/preemption"
+)
+
+var newestRelease = preemption.ReleaseNewest.String()
 
 // Presets are the situations that the page offers. It opens on the first.
 func Presets() []Situation {
@@ -17,7 +23,7 @@ func Presets() []Situation {
 // article is five nodes of 4 CPUs, each with two web pods and five batch pods, and
 // one more web pod.
 func article(title string, priority int32, cpu int64, budget, never bool) Situation {
-	s := Situation{Title: title, Release: "1.38"}
+	s := Situation{Title: title, Release: newestRelease}
 	run := func(app string, number int, node string, priority int32, cpu int64) {
 		s.Pods = append(s.Pods, Pod{
 			Name: fmt.Sprintf("%s-%d", app, number), Node: node, Priority: priority, CPU: cpu, Start: int64(len(s.Pods)+1) * 60,
@@ -47,7 +53,7 @@ func article(title string, priority int32, cpu int64, budget, never bool) Situat
 // victims, and one would do.
 func greedy() Situation {
 	return Situation{
-		Title: "Greedy takes two where one would do", Release: "1.38",
+		Title: "Greedy takes two where one would do", Release: newestRelease,
 		Nodes: []Node{{Name: "node-1", CPU: 4000}},
 		Pods: []Pod{
 			{Name: "large", Node: "node-1", Priority: 10, CPU: 2000, Start: 60, Labels: map[string]string{"app": "large"}, Owner: "ReplicaSet/large", Grace: 10},
@@ -61,7 +67,7 @@ func greedy() Situation {
 // budgetRace is a budget that allows one disruption, and replicas on two nodes.
 func budgetRace() Situation {
 	s := Situation{
-		Title: "A budget race: web allows one disruption; then other has to go, important as it is", Release: "1.38",
+		Title: "A budget race: web allows one disruption; then other has to go, important as it is", Release: newestRelease,
 		Budgets: []Budget{{Name: "web", Labels: map[string]string{"app": "web"}, Allowed: 0, Max: "1"}},
 		Pending: []Pod{{Name: "second", Priority: 100, CPU: 1000, Labels: map[string]string{"app": "urgent"}}},
 	}
@@ -86,7 +92,7 @@ func budgetRace() Situation {
 // gang is a job of three on two nodes.
 func gang() Situation {
 	s := Situation{
-		Title: "A gang of three: of use together only", Release: "1.38",
+		Title: "A gang of three: of use together only", Release: newestRelease,
 		Gang: &Gang{Name: "job", Priority: 50, Best: true},
 		Nodes: []Node{
 			{Name: "node-1", CPU: 8000, GPU: 4}, {Name: "node-2", CPU: 8000, GPU: 4}, {Name: "node-3", CPU: 8000, GPU: 4},
@@ -129,7 +135,7 @@ func thrash() Situation {
 
 // chain is a victim that evicts another in turn.
 func chain() Situation {
-	s := Situation{Title: "A chain: the victim comes back and evicts another", Release: "1.38"}
+	s := Situation{Title: "A chain: the victim comes back and evicts another", Release: newestRelease}
 	for i, p := range []struct {
 		name     string
 		priority int32
