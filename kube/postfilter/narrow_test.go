@@ -59,6 +59,32 @@ func TestNarrowLeavesTheNodesWorthEvaluating(t *testing.T) {
 	}
 }
 
+func TestNarrowKeepsToTheSample(t *testing.T) {
+	nodes := []fwk.NodeInfo{fullNode("a", 1), fullNode("b", 4), fullNode("hopeless", 20), fullNode("c", 3), fullNode("d", 2)}
+	for _, tc := range []struct {
+		name          string
+		offset, count int32
+		onC           *fwk.Status
+		want          string
+	}{
+		{name: "a hopeless node does not count", offset: 1, count: 2, want: "[c]"},
+		{name: "the sample wraps around", offset: 4, count: 2, want: "[a]"},
+		{name: "a sample of none has one node", offset: 1, want: "[b]"},
+		{name: "an offset beyond the end", offset: 6, count: 1, want: "[b]"},
+		{name: "the evaluator makes up for a refusal", offset: 1, count: 2, onC: fwk.NewStatus(fwk.Unschedulable), want: "[b d a]"},
+		{name: "the sample has no candidate", offset: 2, count: 1, onC: fwk.NewStatus(fwk.Unschedulable), want: "[d a b]"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			search := searchWith(map[string]*fwk.Status{"c": tc.onC})
+			search.Sample = func(int32) (int32, int32) { return tc.offset, tc.count }
+			narrowed := postfilter.Narrow(t.Context(), handle{}, state{requested: 1}, newPod("urgent", 10), byResources, search)
+			if got, err := narrowed.NodesForStatusCode(nodes, fwk.Unschedulable); fmt.Sprint(got) != tc.want || err != nil {
+				t.Errorf("the nodes are %v with error %v, want %s", got, err, tc.want)
+			}
+		})
+	}
+}
+
 func TestNarrowReadsNoPodIfNoResourceIsLacking(t *testing.T) {
 	search := searchWith(nil)
 	search.MayEvict = func(_, pod *v1.Pod) bool {

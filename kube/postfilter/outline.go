@@ -1,6 +1,7 @@
 package postfilter
 
 import (
+	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -34,6 +35,8 @@ type fullNode struct {
 	lacking []resource
 	refusal []string // why no eviction helps, once that is known
 }
+
+func (n *fullNode) isRefused() bool { return n.refusal != nil }
 
 // A resource is something that a node lacks, with the filter's words for that.
 type resource struct {
@@ -70,6 +73,9 @@ func (r resource) in(requests fwk.Resource) int64 {
 	return requests.GetScalarResources()[r.name]
 }
 
+// freedBy is never negative. The framework's amount is, if a huge request has overflowed.
+func (r resource) freedBy(requests fwk.Resource) int64 { return max(0, r.in(requests)) }
+
 func (r resource) freeOn(node fwk.NodeInfo) int64 {
 	if r.name == v1.ResourcePods {
 		return int64(node.GetAllocatable().GetAllowedPodNumber() - len(node.GetPods()))
@@ -85,12 +91,36 @@ type outliner struct {
 	mayEvict  func(preemptor, pod *v1.Pod) bool
 }
 
-// outline fills in the outline of a node. If its pods cannot free enough, it gets no dry run, so its refusal is
-// recorded here.
+// shortage returns the reasons why a node's pods cannot free enough, or nil as soon as they can.
+func (x outliner) shortage(node *fullNode) (reasons []string) {
+	lacks, victims := x.lacks(node), 0
+	for _, info := range node.info.GetPods() {
+		if slices.Max(lacks) <= 0 {
+			return nil
+		}
+		if !x.mayEvict(x.preemptor, info.GetPod()) {
+			continue
+		}
+		requests := info.CalculateResource().Resource
+		for i, r := range node.lacking {
+			lacks[i] = max(0, lacks[i]) - r.freedBy(requests)
+		}
+		victims++
+	}
+	for i, r := range node.lacking {
+		if lacks[i] > 0 {
+			reasons = append(reasons, r.reason)
+		}
+	}
+	if reasons != nil && victims == 0 {
+		return []string{preemption.ReasonNoVictims}
+	}
+	return reasons
+}
+
 func (x outliner) outline(node *fullNode, o *preemption.Outline) {
-	lacks := x.lacks(node)
-	o.Lacks(lacks...)
-	frees, victims := make([]int64, len(lacks)), 0
+	o.Lacks(x.lacks(node)...)
+	frees := make([]int64, len(node.lacking))
 	for _, info := range node.info.GetPods() {
 		pod := info.GetPod()
 		if !x.mayEvict(x.preemptor, pod) {
@@ -98,20 +128,9 @@ func (x outliner) outline(node *fullNode, o *preemption.Outline) {
 		}
 		requests := info.CalculateResource().Resource
 		for i, r := range node.lacking {
-			frees[i] = r.in(requests)
-			lacks[i] -= frees[i]
+			frees[i] = r.freedBy(requests)
 		}
 		o.Add(priorityOf(pod), startOf(pod), frees...)
-		victims++
-	}
-
-	for i, r := range node.lacking {
-		if lacks[i] > 0 {
-			node.refusal = append(node.refusal, r.reason)
-		}
-	}
-	if node.refusal != nil && victims == 0 {
-		node.refusal = []string{preemption.ReasonNoVictims}
 	}
 }
 

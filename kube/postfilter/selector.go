@@ -29,11 +29,13 @@ type Selector struct {
 	// Release is the Kubernetes minor whose rules for PDBs apply. Zero is the newest that the library knows.
 	Release preemption.Release
 	// Eligible may spare a pod that its priority does not protect, and with it the pod's atomic group. Nil
-	// spares none. If your rule needs the node or the cycle's state, filter the victims before Select instead.
+	// spares none. If your rule needs the node or the cycle's state, or can fail with an error, filter the victims
+	// before Select instead. AnyPriority then needs an Eligible that always agrees.
 	Eligible func(preemptor, pod *v1.Pod) bool
 	// AnyPriority lets Eligible alone say who may be evicted, except that a system-critical pod still needs a
-	// higher preemptor. The plugin must then call [Selector.MayPreempt]. A nomination holds no room against
-	// higher pods, so your quota also has to keep the victims' replacements out.
+	// higher preemptor. A plugin that waits for its victims by DefaultPreemption's rule must then call
+	// [Selector.MayPreempt]. A nomination holds no room against higher pods, so your quota also has to keep the
+	// victims' replacements out.
 	AnyPriority bool
 	// Fits is a further test, such as a quota. It runs whenever the filters accept the preemptor, on a state and
 	// a node from which the victims have been removed. It refuses with the code Unschedulable. Nil accepts all.
