@@ -1,0 +1,71 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube/internal/fixture"
+)
+
+func TestVictimWhoseEvictionKeepsFailingIsPassedOver(t *testing.T) {
+	denied, busy := errors.New("denied"), fmt.Errorf("evict: %w", apierrors.NewTooManyRequests("busy", 1))
+	for _, tc := range []struct {
+		name       string
+		err        error
+		secondsAgo []time.Duration
+		want       string
+	}{
+		{"one failure", denied, []time.Duration{10}, "[default/cheap]"},
+		{"failures for a moment", denied, []time.Duration{2, 1, 0}, "[default/cheap]"},
+		{"failures for long", denied, []time.Duration{6, 0}, "[default/other]"},
+		{"a busy API server", busy, []time.Duration{6, 0}, "[default/cheap]"},
+		{"old failures", denied, []time.Duration{80, 70}, "[default/cheap]"},
+	} {
+		cheap, alone := fixture.PodOn("a", "cheap", 0, "cpu", "4"), fixture.PodOn("", "urgent", 9, "cpu", "4")
+		alone.Status.NominatedNodeName = "a"
+		for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+			s, now := offline(t, cheap, fixture.PodOn("b", "other", 1, "cpu", "4"), urgent), time.Now()
+			for _, ago := range tc.secondsAgo {
+				s.memory.noteFailed(&preemption.Pod{UID: string(cheap.UID)}, tc.err, now.Add(-ago*time.Second))
+			}
+			if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != tc.want {
+				t.Errorf("%s, labels %v: victims %s, want %s", tc.name, urgent.Labels, got, tc.want)
+			}
+		}
+	}
+}
+
+func TestJobIsNotEvictedAgainWithinAnHour(t *testing.T) {
+	job := func(node, name string) *v1.Pod {
+		pod := fixture.PodOn(node, name, 0, "cpu", "4")
+		pod.OwnerReferences = []metav1.OwnerReference{{Kind: "Job", Name: name, Controller: new(true)}}
+		return pod
+	}
+	earlier := &preemption.Pod{Namespace: "default", Name: "earlier", Owner: preemption.Owner{Kind: "Job", Name: "first"}}
+	for ago, want := range map[time.Duration]string{time.Minute: "[default/second]", 2 * time.Hour: "[default/first]"} {
+		s := offline(t, job("a", "first"), job("b", "second"), fixture.PodOn("", "urgent", 9, "cpu", "4"))
+		s.memory.noteEvicted(earlier, time.Now().Add(-ago))
+		if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != want {
+			t.Errorf("after %v: victims %s, want %s", ago, got, want)
+		}
+	}
+}
+
+func TestMemoryKeepsTheNewestVictims(t *testing.T) {
+	var m memory
+	now := time.Now()
+	for i := range 10_005 {
+		m.noteEvicted(&preemption.Pod{Name: fmt.Sprint(i)}, now)
+	}
+	m.forgetOld(now)
+	if len(m.victims) != 10_000 || m.victims[0].Name != "5" {
+		t.Errorf("%d victims are left, from %s on", len(m.victims), m.victims[0].Name)
+	}
+}
