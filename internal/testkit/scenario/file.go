@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"strings"
+	"unicode"
 )
 
 // A File is a scenario file, taken apart into directives.
@@ -45,7 +46,7 @@ const emptyLine = "."
 // Parse takes the text of a file apart. It does not look at what the lines say.
 func Parse(name, text string) (*File, error) {
 	f := &File{Name: name}
-	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+	lines := splitLines(text)
 	for at := 0; at < len(lines); {
 		start := at
 		for at < len(lines) && isRemark(lines[at]) {
@@ -62,7 +63,7 @@ func Parse(name, text string) (*File, error) {
 		block := Block{comment: comment}
 		first := at
 		for at < len(lines) && lines[at] != separator {
-			if strings.TrimSpace(lines[at]) == "" {
+			if lines[at] == "" {
 				return nil, &Error{name, at + 1, fmt.Sprintf("an empty line inside the input of the directive on line %d: end its input with %s", first+1, separator)}
 			}
 			l, err := parseLine(name, at+1, lines[at])
@@ -88,6 +89,22 @@ func Parse(name, text string) (*File, error) {
 		f.Blocks = append(f.Blocks, block)
 	}
 	return f, nil
+}
+
+// splitLines drops what an editor does not show: a byte order mark, the kind of line end, and
+// trailing whitespace.
+func splitLines(text string) []string {
+	text = strings.TrimPrefix(text, "\ufeff")
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
+	return trimmedLines(strings.TrimSuffix(text, "\n"))
+}
+
+func trimmedLines(text string) []string {
+	lines := strings.Split(text, "\n")
+	for i, s := range lines {
+		lines[i] = strings.TrimRightFunc(s, unicode.IsSpace)
+	}
+	return lines
 }
 
 // isRemark reports whether the line is a comment or blank.

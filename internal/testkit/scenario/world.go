@@ -61,7 +61,8 @@ func (f *File) Run() (outputs []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		outputs = append(outputs, out)
+		// A file cannot expect trailing whitespace.
+		outputs = append(outputs, strings.Join(trimmedLines(out), "\n"))
 	}
 	return outputs, nil
 }
