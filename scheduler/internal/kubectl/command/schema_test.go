@@ -45,6 +45,9 @@ func TestSchema(t *testing.T) {
 		kinds = append(kinds, map[string]any{"$ref": "#/$defs/" + typ.Name()})
 		describe(typ, definitions)
 	}
+	// Earlier releases printed null for a finding without objects, and users have saved such answers.
+	finding := definitions["Finding"].(map[string]any)["properties"].(map[string]any)
+	finding["objects"].(map[string]any)["type"] = []string{"array", "null"}
 	got, err := json.MarshalIndent(map[string]any{
 		"$schema": "https://json-schema.org/draft/2020-12/schema",
 		"title":   "What kubectl preemption prints with -o json, " + explanation.APIVersion,
