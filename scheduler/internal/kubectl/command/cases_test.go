@@ -71,6 +71,9 @@ func checkCases(t *testing.T, cases []commandCase, printed bool) {
 			if code != c.code || regexp.MustCompile("(?s)"+c.want).MatchString(stdout+stderr) != printed {
 				t.Errorf("exit code %d, want %d and %q (%t) in:\n%s%s", code, c.code, c.want, printed, stdout, stderr)
 			}
+			if code != ExitError {
+				checkJSON(t, []byte(c.manifest), args...)
+			}
 			if c.manifest != "" {
 				checkAgreement(t, c.manifest, "-f", manifest(t, c.cluster))
 			}

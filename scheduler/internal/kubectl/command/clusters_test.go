@@ -79,6 +79,7 @@ func TestKindsOfClusters(t *testing.T) {
 					t.Fatalf("%s: exit code %d: %s", question, code, stderr)
 				}
 				reviewed(t, filepath.Join("clusters", k.name+"-"+question+".txt"), stdout)
+				checkJSON(t, input, append(args, "-f", "-")...)
 			}
 		})
 	}

@@ -106,6 +106,9 @@ func TestOutput(t *testing.T) {
 				t.Fatalf("exit code %d, want %d: %s", code, tc.code, stderr)
 			}
 			reviewed(t, tc.name, got)
+			if tc.name != "help.txt" {
+				checkJSON(t, nil, tc.args...)
+			}
 		})
 	}
 }

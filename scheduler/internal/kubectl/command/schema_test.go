@@ -13,11 +13,12 @@ import (
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/audit"
+	"example.com/preemption/scheduler/internal/kubectl/schematest"
 )
 
 // documented are the files that describe the output.
 const (
-	schemaFile = "../../../../docs/kubectl-output.schema.json"
+	schemaFile = schematest.File
 	docsFile   = "../../../../docs/kubectl.md"
 )
 

@@ -16,6 +16,7 @@ import (
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/command"
+	"example.com/preemption/scheduler/internal/kubectl/schematest"
 )
 
 func ask[T any](t *testing.T, args ...string) *T {
@@ -26,6 +27,7 @@ func ask[T any](t *testing.T, args ...string) *T {
 	if err := json.Unmarshal(out.Bytes(), answer); err != nil {
 		t.Fatalf("%v: %v: %s", args, err, &errOut)
 	}
+	schematest.Check(t, out.String())
 	return answer
 }
 
