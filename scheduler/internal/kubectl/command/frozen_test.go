@@ -24,6 +24,7 @@ func TestRefusedStatefulSetUpdate(t *testing.T) {
 	}
 	relabelled, labels := with("db-1", "db-2"), refusal("volumeClaimTemplates[0].metadata.labels")
 	forced := workloadDoc("StatefulSet", "db, "+fluxForces, relabelled, templateOf("db", 1, ""))
+	shorterHistory := db(spec+" revisionHistoryLimit: 2,", 1)
 	runCases(t, []commandCase{
 		{"a chart's version", running, db(relabelled, 1), "simulate", ExitYes, "^0 pods started.*" + labels},
 		{"with a rollout", running, db(relabelled, 2), "simulate", ExitYes, "^1 pod started.*" + labels},
@@ -36,6 +37,7 @@ func TestRefusedStatefulSetUpdate(t *testing.T) {
 			refusal("volumeClaimTemplates")},
 		{"two fields", running, db(with("serviceName: db", "podManagementPolicy: Parallel, serviceName: other"), 1), "simulate", ExitYes,
 			refusal("serviceName and spec.podManagementPolicy")},
+		{"the history on 1.32", running, shorterHistory, "simulate --kubernetes-version 1.32", ExitYes, refusal("revisionHistoryLimit")},
 		{"Flux forces a chart's version", running, forced, "simulate", ExitYes, "^1 pod started.*told to force"},
 	})
 	runSilentCases(t, []commandCase{
@@ -43,6 +45,7 @@ func TestRefusedStatefulSetUpdate(t *testing.T) {
 		{"nor without replicas", disks + db(stored+" replicas: 0,", 1), db(relabelled, 1), "simulate", ExitYes, "is unchanged"},
 		{"the server's defaults", running, db(with("1Gi", "1024Mi", "labels:", "annotations: {}, labels:"), 1), "simulate", ExitYes, "refused"},
 		{"mutable fields", running, db(spec+" replicas: 2, minReadySeconds: 5,", 2), "simulate", ExitYes, "refused"},
+		{"the history on 1.33", running, shorterHistory, "simulate --kubernetes-version 1.33", ExitYes, "refused"},
 		{"a new StatefulSet", disks, db(relabelled, 1), "simulate", ExitYes, "refused"},
 		{"a forced one", running, forced, "simulate", ExitYes, "refused"},
 	})
