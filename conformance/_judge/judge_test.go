@@ -22,7 +22,7 @@ func TestGenerated(t *testing.T) {
 // gives other answers to cases about budgets.
 func TestTellsReleasesApart(t *testing.T) {
 	other := golden.Release138
-	if Release == other {
+	if !golden.Before(Release, other) {
 		other = golden.Release137
 	}
 	cases, err := golden.ReadFile(recorded + "/pdb.jsonl.gz")
@@ -46,10 +46,10 @@ func TestTellsReleasesApart(t *testing.T) {
 }
 
 // TestRegenerate re-derives the recorded files, which must come out as they
-// are. For 1.38 it adds nothing: what has no answer yet are groups whose pods differ in
+// are. From 1.38 on it adds nothing: what has no answer yet are groups whose pods differ in
 // priority, which the release does not expect, and answers by the order of a map.
 func TestRegenerate(t *testing.T) {
-	r := conformance.Regeneration{In: recorded, Out: t.TempDir(), Release: Release, Judge: Judge, Add: Release != golden.Release138, Runs: conformance.Runs}
+	r := conformance.Regeneration{In: recorded, Out: t.TempDir(), Release: Release, Judge: Judge, Add: golden.Before(Release, golden.Release138), Runs: conformance.Runs}
 	sum, err := r.Run()
 	if err != nil {
 		t.Fatal(err)
