@@ -16,7 +16,10 @@ import (
 // crossCheck runs kube-scheduler's whole search, over every node, and compares
 // its choice with the library's by the five criteria; and with the choice that
 // its sample would have led to. Under a policy the search keeps to that.
-func (d *Decider) crossCheck(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader, budgets budgetLister, g *guard, decision *Decision) {
+// A decision may depart from the library's cheapest answer on purpose, so it is
+// that answer which must not be worse.
+func (d *Decider) crossCheck(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader, budgets budgetLister, g *guard,
+	cheapest *preemption.Result, decision *Decision) {
 	logger := klog.FromContext(ctx)
 	nodes, err := statuses.NodesForStatusCode(d.handle.SnapshotSharedLister().NodeInfos(), fwk.Unschedulable)
 	if err != nil || len(nodes) == 0 {
@@ -34,8 +37,10 @@ func (d *Decider) crossCheck(ctx context.Context, cycle fwk.CycleState, pod *v1.
 	}
 	decision.CrossChecked = true
 	chosen := candidateOf(&extenderv1.Victims{Pods: decision.Victims, NumPDBViolations: int64(decision.Violations)})
+	pods := objectsOf((&preemption.Candidate{Victims: cheapest.Victims}).Pods())
+	ours := candidateOf(&extenderv1.Victims{Pods: pods, NumPDBViolations: int64(cheapest.Violations)})
 	best := d.evaluator.SelectCandidate(ctx, all)
-	if best != nil && compareCandidates(candidateOf(best.Victims()), chosen) < 0 {
+	if best != nil && compareCandidates(candidateOf(best.Victims()), ours) < 0 {
 		decision.Agreement = Worse
 		logger.Info("kube-scheduler knows a better node", "pod", klog.KObj(pod), "node", decision.Node, "better", best.Name(),
 			"victims", len(decision.Victims), "violations", decision.Violations, "betterVictims", len(best.Victims().Pods), "betterViolations", best.Victims().NumPDBViolations)
