@@ -39,18 +39,36 @@ func (s *siblings) serve(schedulerName string) bool {
 	return s.byProfile[schedulerName] != nil
 }
 
-// waiters returns the pods that are nominated only to wait, and have evicted nobody there.
-func (s *siblings) waiters() sets.Set[types.UID] {
+// each visits the preemptors of all profiles, each with its lock held.
+func (s *siblings) each(visit func(types.UID, *preemptor)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	waiters := sets.New[types.UID]()
 	for _, d := range s.byProfile {
-		d.preemptors.sweep(func(_ types.UID, p *preemptor) bool {
-			if p.phase == phaseWaiting && !p.hold.begun {
-				waiters.Insert(uidsOf(p.pods)...)
-			}
+		d.preemptors.sweep(func(uid types.UID, p *preemptor) bool {
+			visit(uid, p)
 			return true
 		})
 	}
+}
+
+// waiters returns the pods that are nominated only to wait, and have evicted nobody there.
+func (s *siblings) waiters() sets.Set[types.UID] {
+	waiters := sets.New[types.UID]()
+	s.each(func(_ types.UID, p *preemptor) {
+		if p.phase == phaseWaiting && !p.hold.begun {
+			waiters.Insert(uidsOf(p.pods)...)
+		}
+	})
 	return waiters
+}
+
+// heldGroups counts the pod groups that wait for a protection to end.
+func (s *siblings) heldGroups() (n int) {
+	s.each(func(uid types.UID, p *preemptor) {
+		single := len(p.pods) == 1 && p.pods[0].UID == uid
+		if p.phase.protected() && !single {
+			n++
+		}
+	})
+	return n
 }
