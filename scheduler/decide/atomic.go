@@ -32,6 +32,7 @@ func (r *round) remainders(ctx context.Context) (rounds []*round) {
 			klog.FromContext(ctx).Info("A PDB protects the rest of a pod group", "group", klog.KRef(key.Namespace, key.Name))
 			continue
 		}
+		r.d.siblings.recent.add(rest)
 		next := r.d.newRound(r.guard, nil, rest, reservation)
 		next.candidate, next.preemptor = r.candidate, r.preemptor
 		rounds = append(rounds, next)

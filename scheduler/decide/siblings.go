@@ -14,6 +14,7 @@ type siblings struct {
 	mu        sync.Mutex
 	byProfile map[string]*Decider
 	requests  requests
+	recent    recentVictims
 }
 
 var schedulers sync.Map // informers.SharedInformerFactory to *siblings
