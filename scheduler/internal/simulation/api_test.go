@@ -169,7 +169,16 @@ func (c podClient) EvictV1(ctx context.Context, eviction *policyv1.Eviction) err
 // remove serves a deletion or an eviction. These are the requests that meet faults.
 func (c podClient) remove(ctx context.Context, name string, options metav1.DeleteOptions, evicts bool) error {
 	p := c.play
-	return c.requestPod(ctx, requestTime+p.admissionTime, name, func(pod *v1.Pod) error {
+	delay, refusal := p.admissionTime, error(nil)
+	p.locked(func() {
+		if p.admit != nil && p.pods[name] != nil && ctx.Err() == nil {
+			delay, refusal = p.admit(p.pods[name])
+		}
+	})
+	return c.requestPod(ctx, requestTime+delay, name, func(pod *v1.Pod) error {
+		if refusal != nil {
+			return refusal
+		}
 		f, dryRun := p.nextFault(), len(options.DryRun) > 0
 		p.judgeFault(f, pod)
 		if err := p.precede(f, pod); err != nil {

@@ -24,7 +24,7 @@ func (firstFit) ScoreExtensions() fwk.ScoreExtensions { return nil }
 
 func (firstFit) Score(_ context.Context, _ fwk.CycleState, _ *v1.Pod, n fwk.NodeInfo) (int64, *fwk.Status) {
 	i, err := strconv.ParseInt(strings.TrimPrefix(n.Node().Name, "node"), 10, 64)
-	return nodes - i, fwk.AsStatus(err)
+	return max(0, nodes-i), fwk.AsStatus(err)
 }
 
 func useFirstFit(profile *config.KubeSchedulerProfile) {

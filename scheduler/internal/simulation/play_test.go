@@ -50,28 +50,42 @@ type play struct {
 	profile config.KubeSchedulerProfile
 	chance  *rand.Rand // for faults
 
+	// A situation may set these.
+	admit  func(*v1.Pod) (time.Duration, error) // a webhook's delay and answer for the pod's removal
+	onlyOn map[string]string                    // the preemptors' node selector
+
 	arrivalsBegan time.Time
 	lastEviction  time.Time
-	evictions     int
+	victims       map[string]*v1.Pod
 	breaches      []string    // the evictions that must not happen
 	broken        []*workload // the atomic groups that have lost a pod
 	interrupted   []*workload // those of them for which a request has failed since
 }
 
-// playSeed has preemptors arrive at a full cluster, and returns when the evictions have ended.
-func playSeed(t *testing.T, kind trouble, seed uint64, profile config.KubeSchedulerProfile) (result outcome) {
+// stage runs a scheduler in virtual time on the cluster that populate builds, until act returns.
+func stage(t *testing.T, kind trouble, seed uint64, profile config.KubeSchedulerProfile, populate, act func(*play)) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logr.Discard()))
-		p := &play{cluster: newCluster(informerLag + kind.extraLag), trouble: kind, profile: profile, chance: rand.New(rand.NewPCG(seed, 1))}
+		p := &play{cluster: newCluster(informerLag + kind.extraLag), trouble: kind, profile: profile, chance: rand.New(rand.NewPCG(seed, 1)),
+			victims: map[string]*v1.Pod{}}
 		go func() {
 			if err := p.inform(ctx); err != nil {
 				t.Error(err)
 			}
 		}()
-		random := rand.New(rand.NewPCG(seed, 0))
-		p.locked(func() { p.populate(random) })
+		p.locked(func() { populate(p) })
 		time.Sleep(2 * startTime)
 		go p.keepScheduling(ctx, t)
+		act(p)
+		stop()
+		time.Sleep(time.Minute) // for the requests that are under way
+	})
+}
+
+// playSeed has preemptors arrive at a full cluster, and returns when the evictions have ended.
+func playSeed(t *testing.T, kind trouble, seed uint64, profile config.KubeSchedulerProfile) (result outcome) {
+	random := rand.New(rand.NewPCG(seed, 0))
+	stage(t, kind, seed, profile, func(p *play) { p.populate(random) }, func(p *play) {
 		p.locked(func() { p.arrivalsBegan = time.Now() })
 		longestGap := cmp.Or(kind.longestGap, 15*time.Second)
 		for i := range preemptors {
@@ -83,8 +97,6 @@ func playSeed(t *testing.T, kind trouble, seed uint64, profile config.KubeSchedu
 			p.locked(func() { result.quiet = p.quiet() })
 		}
 		p.locked(func() { result = p.outcome(result.quiet) })
-		stop()
-		time.Sleep(time.Minute) // for the requests that are under way
 	})
 	return result
 }
