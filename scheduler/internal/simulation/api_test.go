@@ -137,6 +137,9 @@ func (c podClient) Patch(ctx context.Context, name string, _ types.PatchType, pa
 		}
 		if to := next.Status.NominatedNodeName; to != pod.Status.NominatedNodeName {
 			c.play.note(name, "nominated to ["+to+"]")
+			if to == "" {
+				c.play.setbacks[name]++
+			}
 		}
 		c.play.updatePod(name, func(pod *v1.Pod) { pod.Status = next.Status })
 		result = c.play.pods[name].DeepCopy()

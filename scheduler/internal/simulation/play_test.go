@@ -57,9 +57,10 @@ type play struct {
 	arrivalsBegan time.Time
 	lastEviction  time.Time
 	victims       map[string]*v1.Pod
-	breaches      []string    // the evictions that must not happen
-	broken        []*workload // the atomic groups that have lost a pod
-	interrupted   []*workload // those of them for which a request has failed since
+	setbacks      map[string]int // how often each pod has lost its nomination
+	breaches      []string       // the evictions that must not happen
+	broken        []*workload    // the atomic groups that have lost a pod
+	interrupted   []*workload    // those of them for which a request has failed since
 }
 
 // stage runs a scheduler in virtual time on the cluster that populate builds, until act returns.
@@ -67,7 +68,7 @@ func stage(t *testing.T, kind trouble, seed uint64, profile config.KubeScheduler
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logr.Discard()))
 		p := &play{cluster: newCluster(informerLag + kind.extraLag), trouble: kind, profile: profile, chance: rand.New(rand.NewPCG(seed, 1)),
-			victims: map[string]*v1.Pod{}}
+			victims: map[string]*v1.Pod{}, setbacks: map[string]int{}}
 		go func() {
 			if err := p.inform(ctx); err != nil {
 				t.Error(err)
