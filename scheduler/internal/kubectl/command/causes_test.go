@@ -194,3 +194,19 @@ func TestOrdinaryFiles(t *testing.T) {
 		{"two handwritten ones", handwritten + pod, "", "explain p", 2, "duplicate key"},
 	})
 }
+
+func TestGangsCauseNamesEachFilterOnce(t *testing.T) {
+	gang := func(cpu int, constraints string) string {
+		const member = "schedulingGroup: {podGroupName: g}, "
+		return nodeDoc("a1") + podDoc("lab-1", "Deployment", "a1", 1, 4, "") +
+			doc("v1 Node", "tainted", "spec: {taints: [{key: gpu, effect: NoSchedule}]}, status: {allocatable: {cpu: 4, pods: 9}}") +
+			doc("scheduling.k8s.io/v1beta1 PodGroup", "g", "spec: {priority: 100, schedulingPolicy: {gang: {minCount: 2}}}") +
+			podDoc("w-0", "Job", "", 100, cpu, member+constraints) + podDoc("w-1", "Job", "", 100, cpu, member+constraints)
+	}
+	runCases(t, []commandCase{
+		{"the member's cause has the taint", gang(3, ""), "", "simulate", ExitNo,
+			"no node was found for default/w-1; 0/2 nodes are available: .*untolerated taint"},
+		{"only the gang's has the anti-affinity", gang(1, apartFrom("w", "")), "", "simulate", ExitNo,
+			"filters rule out 2 of 2 nodes: .*anti-affinity.*; 0/2 nodes are available"},
+	})
+}

@@ -170,11 +170,23 @@ func pendingCause(ctx context.Context, s *situation.Situation, l *situation.Ledg
 	cause, err := infeasible(now, d.Pods[0], x, roll)
 	switch {
 	case p.Now.Group != "":
-		cause = join(p.Reason, cause)
+		cause = join(withoutRepeatedCounts(p.Reason, cause), cause)
 	case p.Now.PreemptionPolicy == preemption.PreemptNever && situation.PinnedTo(p.Now) == "":
 		cause = join(cause, "its preemptionPolicy is Never")
 	}
 	return cause, err
+}
+
+// withoutRepeatedCounts cuts the filters' counts from the end of a gang's refusal, if a member's cause has them all.
+func withoutRepeatedCounts(refusal, cause string) string {
+	head, filters, _ := strings.Cut(refusal, "; filters rule out ")
+	_, counts, _ := strings.Cut(filters, ": ")
+	for count := range strings.SplitSeq(counts, ", ") {
+		if !strings.Contains(cause, " "+count) {
+			return refusal
+		}
+	}
+	return head
 }
 
 // gangCause says why a gang does not fit as it is.
