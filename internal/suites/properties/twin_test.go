@@ -177,7 +177,7 @@ func (w twin) search(d *verdict, potential []*preemption.Node, status map[*preem
 		switch {
 		case !s.Fits():
 			status[n] = s
-		case len(victims) == 0 && w.Minor() != preemption.Release138:
+		case len(victims) == 0 && w.Minor().Before(preemption.Release138):
 			d.Failed = append(d.Failed, n.Name)
 		case len(victims) == 0:
 			status[n] = preemption.Status{Code: preemption.Unresolvable, Reasons: []string{preemption.ReasonNoVictims}}
