@@ -72,6 +72,7 @@ func TestUnspecified(t *testing.T) {
 		{"missing but pending", pods(golden.Pod{NominatedNode: "n1"}), [3]string{}},
 		{"groups", pods(one, later), [3]string{"groups do not exist by default", "", ""}},
 		{"groups, equal on other nodes", pods(one, elsewhere, later), [3]string{"groups do not exist by default", "start times are equal", ""}},
+		{"own priorities", golden.Case{Family: "ownpriority"}, [3]string{"", "", "the pods of a group differ in priority"}},
 		{"gang", golden.Case{Gang: []golden.GangMember{{}}}, [3]string{"preempting groups are not recorded", "", ""}},
 	}
 	for _, test := range tests {

@@ -20,6 +20,9 @@ func Unspecified(c *golden.Case, release string) string {
 		return "preempting groups are not recorded"
 	}
 	if !golden.Before(release, golden.Release138) {
+		if c.Family == "ownpriority" { // the priority of such a group is left to chance
+			return "the pods of a group differ in priority"
+		}
 		return ""
 	}
 
