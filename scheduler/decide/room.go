@@ -81,7 +81,7 @@ func podsOn(nodes ...fwk.NodeInfo) (pods []*v1.Pod) {
 
 // madeRoom takes note that a preemptor without a policy has preempted on the nodes.
 func (d *Decider) madeRoom(p *preemptor, nodes ...string) {
-	if d.policy.Shadow {
+	if !d.remembers() {
 		return
 	}
 	made := &room{before: map[string]sets.Set[types.UID]{}}
@@ -95,7 +95,7 @@ func (d *Decider) madeRoom(p *preemptor, nodes ...string) {
 		}
 	}
 	p.room = made
-	d.watchRoom(p)
+	d.cleared.note(nodes...)
 }
 
 // makeRoom takes note of a round that begins under a policy.
@@ -115,7 +115,7 @@ func (r *round) makeRoom() {
 		made.victims[victim.UID] = victim
 	}
 	p.room = made
-	r.d.watchRoom(p)
+	r.d.cleared.note(nodes...)
 }
 
 // checkRoom starts a back-off if the room has been refilled: the preemptor would fit without its

@@ -75,6 +75,11 @@ var situations = []situation{
 		p.onlyOn = p.nodes[0].labels
 	}},
 	{name: "rejected", preemptors: 1, within: 3 * time.Minute, evictions: 4, prepare: func(p *play) { p.addForeign(3) }},
+	// The victim's replacement is back on the node before the preemptor's, and is the cheapest pod again.
+	{name: "rejecting-kubelet", preemptors: 1, within: 2 * time.Minute, evictions: 2, losses: 1, prepare: func(p *play) {
+		p.addYoungest(1, workload{kind: "ReplicaSet"})
+		p.nodes[0].rejects, p.retryDelay = true, 20*time.Second
+	}},
 	{name: "refilled", preemptors: 1, within: 3 * time.Minute, evictions: 4, prepare: func(p *play) {
 		p.addForeign(3)
 		p.earlyRefill = true
