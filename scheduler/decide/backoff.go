@@ -21,8 +21,8 @@ var (
 	// afterRefill counts from the decision whose evictions were wasted. The preemptor has been through
 	// failures or denials since, so a shorter delay would be over already.
 	afterRefill = cause{30 * time.Second, 5 * time.Minute}
-	// afterNewcomer does not grow, because nothing has failed.
-	afterNewcomer = cause{time.Second, time.Second}
+	// afterChange does not grow, because the next attempt decides on other facts.
+	afterChange = cause{time.Second, time.Second}
 )
 
 // longestWithRoom is the longest back-off during which a preemptor stays nominated. A nomination

@@ -110,7 +110,9 @@ func (r *round) askEvictionAPI(ctx context.Context, pod *v1.Pod, budget *ledger.
 	if dryRun {
 		options = onlyDryRun(pod)
 	}
-	err = r.postEviction(ctx, pod, options)
+	evicting, release := untilAnswered(ctx)
+	defer release()
+	err = r.postEviction(evicting, pod, options)
 	byBudget := apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause) // admission comes before that
 	switch {
 	case r.notServed(ctx, err), paid && byBudget:
@@ -137,8 +139,6 @@ func (r *round) cachedBudgets(pod *v1.Pod) []*ledger.Budget {
 }
 
 func (r *round) postEviction(ctx context.Context, pod *v1.Pod, options metav1.DeleteOptions) error {
-	ctx, release := untilAnswered(ctx)
-	defer release()
 	return r.d.podsOnce(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
 		DeleteOptions: &options,

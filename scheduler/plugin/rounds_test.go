@@ -46,6 +46,12 @@ func (b *policyBench) onRemoval(answer func(pod string) error) {
 	})
 }
 
+// admit answers dry runs and real requests alike, as most webhooks do.
+func (b *policyBench) admit(answer func(pod string) error) {
+	b.onRemoval(answer)
+	b.answerDryRuns(answer)
+}
+
 func (b *policyBench) wantNotActivated() {
 	b.t.Helper()
 	select {
@@ -237,7 +243,7 @@ func twoWays() setup {
 // failThrice returns a bench on which three attempts of pod a have failed to evict web-1.
 func failThrice(t *testing.T, s setup, path string, err error) *policyBench {
 	b := newPolicyBench(t, s)
-	b.onRemoval(func(pod string) error { return map[string]error{"web-1": err}[pod] })
+	b.admit(func(pod string) error { return map[string]error{"web-1": err}[pod] })
 	b.attempt(path, urgent("a"))
 	b.afterBackoff(path, urgent("a"))
 	b.afterBackoff(path, urgent("a"))

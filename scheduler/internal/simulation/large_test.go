@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -33,6 +34,7 @@ type situation struct {
 	hopeless   bool          // none can start
 	evictions  int           // at most
 	losses     int           // if not zero, the most pods that the workload "young" may lose
+	onlyYoung  bool          // no other workload may lose any
 }
 
 var situations = []situation{
@@ -60,6 +62,14 @@ var situations = []situation{
 	{name: "timeout-halfway", preemptors: 1, within: 3 * time.Minute, evictions: 2, prepare: func(p *play) {
 		p.addYoungest(1, workload{name: "bystander", milliCPU: nodeCPU / 2, priority: 1})
 		p.refuse(p.addYoungest(1, workload{milliCPU: nodeCPU / 2}), 10*time.Second, errWebhook)
+	}},
+	{name: "general-outage", preemptors: 3, within: time.Minute, evictions: 3, onlyYoung: true, prepare: func(p *play) {
+		p.addYoungest(3, workload{})
+		p.refuseAll(20*time.Second, errWebhook)
+	}},
+	{name: "general-denial", preemptors: 3, within: time.Minute, evictions: 3, onlyYoung: true, prepare: func(p *play) {
+		p.addYoungest(3, workload{})
+		p.refuseAll(8*time.Second, errDenied)
 	}},
 	{name: "stuck", preemptors: 2, inSequence: true, within: 2 * time.Minute, evictions: 3, prepare: func(p *play) {
 		p.addYoungest(1, workload{})
@@ -138,6 +148,17 @@ func (p *play) refuse(w *workload, delay time.Duration, err error) {
 	p.admit = func(pod *v1.Pod) (time.Duration, error) {
 		if p.workloadOf(pod) == w {
 			return delay, err
+		}
+		return 0, nil
+	}
+}
+
+// refuseAll has every request that would remove a pod fail, for so long after the first.
+func (p *play) refuseAll(outage time.Duration, err error) {
+	began := sync.OnceValue(time.Now)
+	p.admit = func(*v1.Pod) (time.Duration, error) {
+		if time.Since(began()) < outage {
+			return time.Second / 2, err
 		}
 		return 0, nil
 	}
@@ -234,6 +255,9 @@ func (s situation) check(t *testing.T, ours score) {
 	}
 	if ours.evictions == 0 || ours.evictions > s.evictions {
 		t.Errorf("%d pods are evicted, want 1 to %d", ours.evictions, s.evictions)
+	}
+	if s.onlyYoung && ours.losses < ours.evictions {
+		t.Errorf("%d dearer pods are evicted", ours.evictions-ours.losses)
 	}
 	if s.losses > 0 && ours.losses > s.losses {
 		t.Errorf("the youngest workload loses %d pods, want at most %d", ours.losses, s.losses)
