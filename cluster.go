@@ -76,7 +76,7 @@ type Cluster struct {
 
 	namespaces map[string]map[string]string // their labels
 	topology   topologyIndex
-	replicas   replicaIndex
+	workloads  workloadIndex
 
 	engine *engine
 }

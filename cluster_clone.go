@@ -25,7 +25,7 @@ func (c *Cluster) Clone() *Cluster {
 		namespaces:  maps.Clone(c.namespaces),
 	}
 	c.topology.cloneTo(&k.topology)
-	c.replicas.cloneTo(&k.replicas)
+	c.workloads.cloneTo(&k.workloads)
 	for node, pods := range c.nominated {
 		k.nominated[node] = slices.Clone(pods)
 	}

@@ -118,6 +118,9 @@ func (o Order) same(as Order) bool {
 	return reflect.ValueOf(o.Compare).Pointer() == reflect.ValueOf(as.Compare).Pointer()
 }
 
+// isLatestStart also goes by the name, because among tenants the built-in orders have other functions.
+func (o Order) isLatestStart() bool { return o.Name == LatestStart.Name || o.same(LatestStart) }
+
 // Ready-made answers for [Evaluator.Accept] and [Evaluator.Orders].
 
 // FewestToDelete prefers the candidate with the fewest pods still to delete: where

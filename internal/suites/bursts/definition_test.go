@@ -28,6 +28,14 @@ func sameWorkload(a, b *preemption.Pod) bool {
 	return a.Owner != preemption.Owner{} && a.Owner == b.Owner && a.Namespace == b.Namespace
 }
 
+func isReplica(p *preemption.Pod) bool {
+	return slices.Contains([]string{"ReplicaSet", "StatefulSet", "Pod"}, p.Owner.Kind) && !p.Pinned()
+}
+
+func isAmong(p *preemption.Pod, recent []*preemption.Pod) bool {
+	return slices.ContainsFunc(recent, func(o *preemption.Pod) bool { return o == p || o.UID != "" && o.UID == p.UID && o.Owner == p.Owner })
+}
+
 func toDelete(k *preemption.Candidate) []*preemption.Pod {
 	return slices.DeleteFunc(k.Pods(), func(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating })
 }
@@ -55,18 +63,20 @@ func (d definition) depleted(k *preemption.Candidate) (some, withRecentVictims b
 				}
 			}
 		}
-		if !before[victim.UID] && running < len(lost) {
-			some = true
-			withRecentVictims = withRecentVictims || len(before) > 0
+		if isAmong(victim, d.recent) {
+			continue
 		}
+		child := &preemption.Pod{Namespace: victim.Namespace, Owner: preemption.Owner{Kind: "Pod", Name: victim.Name}}
+		again := running < len(lost) && len(before) > 0 || len(siblings(child, d.recent)) > 0
+		some = some || again || running < len(lost) || !isReplica(victim)
+		withRecentVictims = withRecentVictims || again
 	}
 	return some, withRecentVictims
 }
 
 func (d definition) equallyCheap(k, best *preemption.Candidate) bool {
-	for i, o := range d.orders {
-		finalStart := i == len(d.orders)-1 && o.Name == preemption.LatestStart.Name
-		if !finalStart && o.Compare(k, best) != 0 {
+	for _, o := range d.orders {
+		if o.Name != preemption.LatestStart.Name && o.Compare(k, best) > 0 {
 			return false
 		}
 	}
@@ -129,6 +139,12 @@ func tiedCluster(r *rand.Rand) (state preemption.ClusterState) {
 				p.Termination = preemption.TerminatingOther
 			case 2:
 				p.Namespace, p.Group, p.Priority = "a", "job", 0
+			case 3:
+				p.Owner.Kind = []string{"Job", "PyTorchJob", "DaemonSet"}[r.IntN(3)]
+			case 4:
+				p.Owner = preemption.Owner{Kind: "Pod", Name: "pod-0-0"}
+			case 5:
+				p.NodeSelector = map[string]string{"kubernetes.io/hostname": node.Name}
 			}
 			state.Pods = append(state.Pods, p)
 		}
@@ -144,6 +160,9 @@ func anyEvaluator(r *rand.Rand) (e preemption.Evaluator) {
 	}
 	if len(e.Orders) == 0 {
 		e.Orders = preemption.DefaultOrders()
+		if r.IntN(3) == 0 {
+			e.Orders = slices.Insert(e.Orders[:4], r.IntN(5), preemption.LatestStart, preemption.LowestCost)
+		}
 		e.Victims = cmp.Or(e.Victims, preemption.VictimPolicy(r.IntN(2)))
 	} else {
 		e.Victims = preemption.VictimsReprieve // VictimsBest refuses custom orders
@@ -223,7 +242,7 @@ func decideAndCompare(t *testing.T, where string, e preemption.Evaluator, c *pre
 	if result.Node != want.Node || !slices.Equal(result.Delete, toDelete(want)) {
 		t.Fatalf("%s: evicts %v, want %v, because %s", where, result.Delete, toDelete(want), branch)
 	}
-	if named := strings.Contains(examined.Explain(), "sparing StatefulSet/"); named != (want.Node != before.Node) {
+	if named := strings.Contains(examined.Explain(), "sparing "); named != (want.Node != before.Node) {
 		t.Fatalf("%s: %s, but the choice is explained by %q", where, branch, examined.DecidedBy)
 	}
 	return result, branch
@@ -289,6 +308,60 @@ func TestNilEntryIsAnError(t *testing.T) {
 		_, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
 		if err == nil || !strings.Contains(err.Error(), "RecentVictims[1] is nil") {
 			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}
+
+func TestReplacementWithoutUIDIsNotTakenForTheVictim(t *testing.T) {
+	state, e := damagedService()
+	e.RecentVictims = []*preemption.Pod{state.Pods[1].Clone()}
+	wantVictims(t, e, state, 1000, "batch")
+	e.RecentVictims = state.Pods[1:] // this very pod has been evicted already
+	wantVictims(t, e, state, 1000, "web-2")
+}
+
+func TestOrderAfterLatestStartDoesNotEndTheRule(t *testing.T) {
+	state, e := damagedService()
+	e.Orders = append(preemption.DefaultOrders(), preemption.LowestCost)
+	state.Pods[1].Cost = 1
+	for cost, want := range []string{"batch", "batch", "web-2"} {
+		state.Pods[0].Cost = int64(cost)
+		wantVictims(t, e, state, 1000, want)
+	}
+}
+
+func TestOnlyAReplicaIsAHarmlessSubstitute(t *testing.T) {
+	_, e := damagedService()
+	for _, owner := range []string{"", "Job/a", "RayJob/a", "DaemonSet/a"} {
+		state := onePerNode("api-1 ReplicaSet/api", "api-2 ReplicaSet/api", "a-1 "+owner, "a-2 "+owner, "web-2 ReplicaSet/web")
+		wantVictims(t, e, state, 1000, "api-2")
+	}
+}
+
+func TestDriverIsSparedWithItsExecutors(t *testing.T) {
+	e := preemption.Evaluator{RecentVictims: onePerNode("executor-1 Pod/driver").Pods}
+	wantVictims(t, e, onePerNode("batch Job/batch", "driver", "executor-2 Pod/driver"), 1000, "batch")
+}
+
+// onePerNode makes a full node of one CPU for each pod, which is written as "name Kind/owner". The last is the youngest.
+func onePerNode(pods ...string) (state preemption.ClusterState) {
+	for i, text := range pods {
+		node := newNode(i, 1000)
+		name, owner, _ := strings.Cut(text, " ")
+		p := &preemption.Pod{Name: name, NodeName: node.Name, Start: time.Unix(int64(1+i), 0), Requests: preemption.Resources{preemption.CPU: 1000}}
+		p.Owner.Kind, p.Owner.Name, _ = strings.Cut(owner, "/")
+		state.Nodes, state.Pods = append(state.Nodes, node), append(state.Pods, p)
+	}
+	return state
+}
+
+func wantVictims(t *testing.T, e preemption.Evaluator, state preemption.ClusterState, millicores int64, want ...string) {
+	t.Helper()
+	for name, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, millicores))
+		check(t, err)
+		if !slices.EqualFunc(r.Delete, want, func(p *preemption.Pod, name string) bool { return p.Name == name }) {
+			t.Errorf("%s evicts %v, want %v", name, r.Delete, want)
 		}
 	}
 }
