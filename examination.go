@@ -22,8 +22,8 @@ type Examination struct {
 	// order of the last extender.
 	Candidates []*Candidate
 	// DecidedBy names the order that told the chosen node from the last of its
-	// rivals, "" if there was no rival or none could. If [Evaluator.RecentVictims] has changed the
-	// node, it names the workload that was spared.
+	// rivals, "" if there was no rival or none could. If RecentVictims or SpareLastReplicas has changed
+	// the choice, it names the workload that was spared.
 	DecidedBy string
 }
 
@@ -60,7 +60,7 @@ type NodeReport struct {
 
 	afterRemoval Status
 	tenants      bool // the plan was searched for by the rules between tenants
-	anyPriority  bool
+	byEligible   bool // the potential victims are not simply those of lower priority
 	vetoed       bool // by Accept
 	inexact      bool // better victims may exist
 }

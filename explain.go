@@ -98,7 +98,7 @@ func (r *NodeReport) explainProtected(b *strings.Builder) {
 // whose says which pods were removed at first.
 func (r *NodeReport) whose() string {
 	pods := plural(countPods(r.Removed), "pod") + " of lower priority"
-	if r.anyPriority {
+	if r.byEligible {
 		pods = plural(countPods(r.Removed), "eligible pod")
 	}
 	if len(r.Protected) > 0 && !slices.Contains(r.Removed, r.Protected[0].Victim) {
@@ -162,7 +162,7 @@ func (x *Examination) conclude(b *strings.Builder) {
 	}
 	fmt.Fprintf(b, "%s; ", plural(len(x.Candidates), "candidate"))
 	switch {
-	case len(x.Candidates) == 1:
+	case len(x.Candidates) == 1 && x.DecidedBy == "":
 		fmt.Fprintf(b, "node %s is cleared\n", x.Node.Name)
 	case x.DecidedBy == "":
 		fmt.Fprintf(b, "node %s is the first of those that no criterion tells apart\n", x.Node.Name)

@@ -20,7 +20,7 @@ import (
 // refuse it anyway. The last error may come with no node: the pod or the settings
 // of the evaluator are invalid, or the context is done. It ignores Eligible, AnyPriority and
 // AnyClaim (but for the stay rule), Accept, Compare, Orders, Victims, Budgets, Contrast, Sampling,
-// Extenders, Parallelism, Trace and RecentVictims.
+// Extenders, Parallelism, Trace, RecentVictims and SpareLastReplicas.
 //
 // The cluster must not be updated meanwhile. With the built-in filters the cost is
 // O(nodes/64 + nodes that have the room); with Statuses, or without NodeResources
@@ -114,7 +114,7 @@ func (w *fitWalk) try(i int) bool {
 //   - Otherwise it is unhelpful to wait.
 //
 // It ignores Eligible, AnyPriority and AnyClaim (but for the stay rule), Accept, Compare, Orders,
-// Victims, Budgets, Contrast, Sampling, Extenders, Parallelism, Trace and RecentVictims.
+// Victims, Budgets, Contrast, Sampling, Extenders, Parallelism, Trace, RecentVictims and SpareLastReplicas.
 //
 // Pods nominated to a node hold their place. Nodes on which a filter fails are
 // passed over, unless no other helps; then the errors are returned. The cost is

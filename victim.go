@@ -270,3 +270,8 @@ func plural(n int, noun string) string {
 	}
 	return strconv.Itoa(n) + " " + noun + "s"
 }
+
+// keep returns a new list of the elements that pass.
+func keep[T any](list []T, pass func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(x T) bool { return !pass(x) })
+}

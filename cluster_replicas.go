@@ -1,0 +1,132 @@
+package preemption
+
+import (
+	"cmp"
+	"container/heap"
+	"slices"
+)
+
+// replicaHeaps has the running replicas of each workload in a heap, with the oldest on top. A sorted list would
+// make every update linear in the size of the workload.
+type replicaHeaps struct {
+	ofWorkload map[workloadKey]*replicaHeap
+	// places is indexed by a pod's number. With it a pod can be removed even if it was modified in place.
+	places []replicaPlace
+}
+
+type replicaPlace struct {
+	heap  *replicaHeap // nil if the pod is no running replica
+	index int
+}
+
+type replicaHeap struct {
+	all      *replicaHeaps
+	workload workloadKey
+	replicas []replica
+}
+
+type replica struct {
+	pod *Pod
+	id  int32
+}
+
+// compareAge puts the older pod first. Names break ties, so that the order of updates does not matter.
+func compareAge(a, b *Pod) int {
+	return cmp.Or(cmp.Compare(startOf(a.Start), startOf(b.Start)), cmp.Compare(a.Name, b.Name))
+}
+
+// replicasOf returns the heap of a workload's running replicas.
+func (c *Cluster) replicasOf(w workloadKey) []replica {
+	if c.workloads.replicas.Load() == nil {
+		heaps := &replicaHeaps{ofWorkload: make(map[workloadKey]*replicaHeap)}
+		for id := range int32(len(c.pods.entries)) {
+			if c.isRunning(id) {
+				heaps.add(id, c.pods.at(id).pod)
+			}
+		}
+		c.workloads.replicas.CompareAndSwap(nil, heaps)
+	}
+	if h := c.workloads.replicas.Load().ofWorkload[w]; h != nil {
+		return h.replicas
+	}
+	return nil
+}
+
+// oldestBelow returns the oldest pod in the part of a heap that has the given root, or nil if there is none. It
+// descends only below the pods to skip.
+func oldestBelow(replicas []replica, root int, skip map[*Pod]bool) *Pod {
+	if root >= len(replicas) {
+		return nil
+	}
+	if p := replicas[root].pod; !skip[p] {
+		return p
+	}
+	left, right := oldestBelow(replicas, 2*root+1, skip), oldestBelow(replicas, 2*root+2, skip)
+	if left == nil || right != nil && compareAge(right, left) < 0 {
+		return right
+	}
+	return left
+}
+
+func (x *replicaHeaps) add(id int32, p *Pod) {
+	if !isReplica(p) {
+		return
+	}
+	for int(id) >= len(x.places) {
+		x.places = append(x.places, replicaPlace{})
+	}
+	w, _ := workloadOf(p)
+	if x.ofWorkload[w] == nil {
+		x.ofWorkload[w] = &replicaHeap{all: x, workload: w}
+	}
+	heap.Push(x.ofWorkload[w], replica{p, id})
+}
+
+func (x *replicaHeaps) remove(id int32) {
+	if int(id) >= len(x.places) || x.places[id].heap == nil {
+		return
+	}
+	h := x.places[id].heap
+	heap.Remove(h, x.places[id].index)
+	x.places[id] = replicaPlace{}
+	if h.Len() == 0 {
+		delete(x.ofWorkload, h.workload)
+	}
+}
+
+func (x *replicaHeaps) clone() *replicaHeaps {
+	clone := &replicaHeaps{make(map[workloadKey]*replicaHeap, len(x.ofWorkload)), make([]replicaPlace, len(x.places))}
+	for w, original := range x.ofWorkload {
+		h := &replicaHeap{clone, w, slices.Clone(original.replicas)}
+		clone.ofWorkload[w] = h
+		for i := range h.replicas {
+			h.notePlace(i)
+		}
+	}
+	return clone
+}
+
+func (h *replicaHeap) notePlace(i int) { h.all.places[h.replicas[i].id] = replicaPlace{h, i} }
+
+// The remaining methods are those of [heap.Interface].
+
+func (h *replicaHeap) Len() int { return len(h.replicas) }
+func (h *replicaHeap) Less(i, j int) bool {
+	return compareAge(h.replicas[i].pod, h.replicas[j].pod) < 0
+}
+
+func (h *replicaHeap) Swap(i, j int) {
+	h.replicas[i], h.replicas[j] = h.replicas[j], h.replicas[i]
+	h.notePlace(i)
+	h.notePlace(j)
+}
+
+func (h *replicaHeap) Push(r any) {
+	h.replicas = append(h.replicas, r.(replica))
+	h.notePlace(h.Len() - 1)
+}
+
+func (h *replicaHeap) Pop() any {
+	h.replicas = slices.Delete(h.replicas, h.Len()-1, h.Len())
+	return nil // no caller reads it
+}

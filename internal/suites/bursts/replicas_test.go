@@ -1,0 +1,176 @@
+package bursts
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+)
+
+var planners = []preemption.Planner{preemption.GivenPlacement{}, preemption.BestPlacement{}}
+
+// shop has the only replica of checkout on its last node.
+func shop() preemption.ClusterState {
+	return onePerNode("search-1 ReplicaSet/search", "search-2 ReplicaSet/search", "report Job/report", "checkout ReplicaSet/checkout")
+}
+
+func gangOf(members int, millicores int64) *preemption.Gang {
+	g := &preemption.Gang{Name: "gang", Priority: 1000}
+	for i := range members {
+		g.Members = append(g.Members, urgent(100+i, millicores))
+	}
+	return g
+}
+
+func TestSpareReplicaGoesInsteadOfTheLast(t *testing.T) {
+	wantVictims(t, preemption.Evaluator{}, shop(), 1000, "checkout")
+	wantVictims(t, preemption.Evaluator{SpareLastReplicas: true}, shop(), 1000, "search-2")
+}
+
+func TestLastReplicaGoesIfTheOthersCostTooMuch(t *testing.T) {
+	split := func(pods int64) func(*preemption.ClusterState, *preemption.Evaluator) {
+		return func(s *preemption.ClusterState, _ *preemption.Evaluator) {
+			for _, p := range s.Pods[:2] {
+				p.Requests = preemption.Resources{preemption.CPU: 1000 / pods}
+				for i := range int(pods) - 1 {
+					part := p.Clone()
+					part.Name += strings.Repeat("+", 1+i)
+					s.Pods = append(s.Pods, part)
+				}
+			}
+		}
+	}
+	costing := func(cost int64) func(*preemption.ClusterState, *preemption.Evaluator) {
+		return func(s *preemption.ClusterState, e *preemption.Evaluator) {
+			e.Orders = append(preemption.DefaultOrders(), preemption.LowestCost)
+			s.Pods[0].Cost, s.Pods[1].Cost, s.Pods[3].Cost = cost, cost, 10
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(*preemption.ClusterState, *preemption.Evaluator)
+		want   string
+	}{
+		"twice the pods":       {split(2), "search-2 search-2+"},
+		"three times the pods": {split(3), "checkout"},
+		"twice the cost":       {costing(20), "search-2"},
+		"more than that":       {costing(21), "checkout"},
+		"a higher priority":    {func(s *preemption.ClusterState, _ *preemption.Evaluator) { s.Pods[3].Priority = -1 }, "checkout"},
+		"a PDB": {func(s *preemption.ClusterState, _ *preemption.Evaluator) {
+			labels := map[string]string{"app": "search"}
+			s.Pods[0].Labels, s.Pods[1].Labels = labels, labels
+			s.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "search", Selector: &preemption.Selector{MatchLabels: labels}}}
+		}, "checkout"},
+		"the other replica is a recent victim": {func(s *preemption.ClusterState, e *preemption.Evaluator) {
+			s.Nodes[0].Unschedulable, e.RecentVictims = true, s.Pods[:1]
+		}, "checkout"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			state, e := shop(), preemption.Evaluator{SpareLastReplicas: true}
+			c.change(&state, &e)
+			wantVictims(t, e, state, 1000, strings.Fields(c.want)...)
+		})
+	}
+}
+
+func TestSparedWorkloadIsExplained(t *testing.T) {
+	const want = "chosen by: sparing the last replica of ReplicaSet/checkout"
+	state := shop()
+	state.Nodes[0].Unschedulable = true // a single candidate needs the explanation too
+	c := fixture.NewCluster(t, state)
+	var traced []string
+	e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest, Contrast: true, Trace: &preemption.Trace{
+		Removed: func(n *preemption.Node, _ []*preemption.Victim, _ preemption.Status, _ []preemption.Shortfall) {
+			traced = append(traced, n.Name)
+		},
+	}}
+	x, err := e.Examine(t.Context(), c, urgent(0, 1000))
+	check(t, err)
+	if text := x.Explain(); !strings.Contains(text, want) || !strings.Contains(text, "too few spare replicas") {
+		t.Errorf("the explanation is:\n%s", text)
+	}
+	if x.Exact || x.Contrast.Upstream.Delete[0].Name != "checkout" || x.Contrast.Better || len(traced) != 1 {
+		t.Errorf("exact: %t; %v; the trace has the nodes %v", x.Exact, x.Contrast, traced)
+	}
+	r, err := e.PreemptGroup(t.Context(), c, gangOf(1, 1000), preemption.BestPlacement{})
+	check(t, err)
+	if r.Exact || !strings.Contains(r.Explain(), want) {
+		t.Errorf("exact: %t, and the gang's explanation is:\n%s", r.Exact, r.Explain())
+	}
+}
+
+func TestExtenderIsNotAskedAboutASecondDecision(t *testing.T) {
+	calls := 0
+	e := preemption.Evaluator{SpareLastReplicas: true}
+	e.Extenders = []preemption.Extender{{Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+		calls++
+		return all, nil
+	}}}
+	wantVictims(t, e, shop(), 1000, "checkout")
+	if calls != 2 {
+		t.Errorf("Preempt and Examine have called the extender %d times", calls)
+	}
+}
+
+// onPrepare is a filter that concerns no pod. It only calls a function.
+type onPrepare func() error
+
+func (onPrepare) Name() string { return "OnPrepare" }
+
+func (f onPrepare) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
+	return nil, f()
+}
+
+func TestTroubleInTheSecondDecision(t *testing.T) {
+	state := onePerNode("checkout ReplicaSet/checkout", "search-1 ReplicaSet/search", "search-2 ReplicaSet/search")
+	state.Pods[0].Start = state.Pods[2].Start.Add(1) // so every planner chooses it
+	c := fixture.NewCluster(t, state)
+	var e preemption.Evaluator
+	ways := make(map[string]func(context.Context) ([]*preemption.Pod, error))
+	for name, decide := range fixture.BothWays(&e) {
+		ways[name] = func(ctx context.Context) ([]*preemption.Pod, error) {
+			r, err := decide(ctx, c, urgent(0, 1000))
+			if err != nil {
+				return nil, err
+			}
+			return r.Delete, nil
+		}
+	}
+	for i, name := range []string{"GivenPlacement", "BestPlacement"} {
+		ways[name] = func(ctx context.Context) ([]*preemption.Pod, error) {
+			r, err := e.PreemptGroup(ctx, c, gangOf(1, 1000), planners[i])
+			if err != nil {
+				return nil, err
+			}
+			return r.Delete, nil
+		}
+	}
+	for name, decide := range ways {
+		// withTrouble lets the trouble begin once the filter has had the calls of a decision without the rule.
+		withTrouble := func(ctx context.Context, trouble func() error) ([]*preemption.Pod, error) {
+			calls := 0
+			e = preemption.Evaluator{Filters: append(preemption.DefaultFilters(), onPrepare(func() error { calls++; return nil }))}
+			_, err := decide(ctx)
+			check(t, err)
+			e = preemption.Evaluator{SpareLastReplicas: true, Filters: append(preemption.DefaultFilters(), onPrepare(func() error {
+				calls--
+				if calls < 0 {
+					return trouble()
+				}
+				return nil
+			}))}
+			return decide(ctx)
+		}
+		victims, err := withTrouble(t.Context(), func() error { return errors.New("the filter fails") })
+		if err != nil || len(victims) != 1 || victims[0].Name != "checkout" {
+			t.Errorf("%s with a failing filter: %v, %v; want the first decision", name, victims, err)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		victims, err = withTrouble(ctx, func() error { cancel(); return nil })
+		if keepsPlan := name == "BestPlacement"; keepsPlan != (len(victims) == 1) || keepsPlan == errors.Is(err, context.Canceled) {
+			t.Errorf("%s with a context that ends: %v, %v", name, victims, err)
+		}
+	}
+}
