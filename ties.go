@@ -1,0 +1,138 @@
+package preemption
+
+import (
+	"context"
+	"slices"
+
+	"example.com/preemption/internal/columnar"
+)
+
+// This file has the rule of [Sampling.TiesOnly]. Most nodes tie until the latest start, so the best of all nodes is
+// the cluster's youngest pod, and next time it is that pod's replacement. A sample ends that without any memory.
+
+// breakTies returns the best decision of a sample if that is as good as the best of all nodes, apart from its start.
+// Otherwise it returns the best of all nodes, also if the search in the sample fails.
+func (e *Evaluator) breakTies(ctx context.Context, c *Cluster, best *Result) (*Result, error) {
+	if e.Sampling == nil || !e.Sampling.TiesOnly || best.Outcome != OutcomePreempt || e.extended(best.Preemptor) {
+		return best, nil
+	}
+	restricted, err := e.restrictedToSample(ctx, c, best.Preemptor)
+	if err != nil || restricted == nil {
+		return best, context.Cause(ctx)
+	}
+	sampled, err := restricted.preemptOnce(ctx, c, best.Preemptor)
+	if err != nil {
+		return best, context.Cause(ctx)
+	}
+	best.FilterRuns += sampled.FilterRuns
+	if sampled.Outcome != OutcomePreempt || sampled.Node == best.Node {
+		return best, nil
+	}
+	is, was := sampled.candidate(), best.candidate()
+	if !asCheap(is, was, e.ordersIn(c, best.Preemptor)) || !c.protectsAsMuch(is, was) ||
+		!newLosses(c, e.RecentVictims).harmsNoMore(is, was) {
+		return best, nil
+	}
+	sampled.FilterRuns, sampled.Exact = best.FilterRuns, best.Exact && sampled.Exact
+	return sampled, nil
+}
+
+// restrictedToSample returns an evaluator for which evictions help only on a new sample of candidates. It returns nil
+// if the sample would be all of them.
+func (e *Evaluator) restrictedToSample(ctx context.Context, c *Cluster, preemptor *Pod) (*Evaluator, error) {
+	left, err := e.potentialNodes(ctx, c, preemptor)
+	if err != nil {
+		return nil, err
+	}
+	var demands []columnar.Demand
+	if sortFilters(e.filters()).resources && !c.hasTenants() {
+		demands, _, _ = c.engine.demandsOf(preemptor, nil, nil)
+	}
+
+	// kube-scheduler counts only the nodes where it finds victims. Adding up requests rules out most of the others
+	// without a dry run.
+	count := e.Sampling.Count(len(left))
+	sample := make(map[*Node]bool, count)
+	for len(sample) < count && len(left) > 0 {
+		drawn := e.Sampling.start(len(left))
+		if c.mayFree(left[drawn], demands, ceiling(preemptor.Priority, e.AnyPriority)) {
+			sample[c.nodes[left[drawn]]] = true
+		}
+		left[drawn] = left[0]
+		left = left[1:]
+	}
+	if len(left) == 0 {
+		return nil, nil
+	}
+	restricted := *e
+	restricted.Statuses = func(n *Node) (Status, bool) {
+		if sample[n] {
+			return Status{Code: Unschedulable}, true
+		}
+		return Status{Code: Unresolvable}, true
+	}
+	return &restricted, nil
+}
+
+// potentialNodes returns the indices of the nodes where evictions may help. It runs filters only if Statuses
+// does not know all nodes.
+func (e *Evaluator) potentialNodes(ctx context.Context, c *Cluster, preemptor *Pod) ([]int, error) {
+	if potential, known := e.knownPotentialNodes(c); known {
+		return potential, nil
+	}
+	q, err := e.newQuery(c, preemptor, false)
+	if err != nil {
+		return nil, err
+	}
+	q.tenants = e.newArbiter(ctx, c, preemptor)
+	err = q.judgeAll(ctx)
+	return q.potential, err
+}
+
+func (e *Evaluator) knownPotentialNodes(c *Cluster) ([]int, bool) {
+	if e.Statuses == nil {
+		return nil, false
+	}
+	potential := make([]int, 0, len(c.nodes))
+	for i, n := range c.nodes {
+		status, known := e.Statuses(n)
+		if !known {
+			return nil, false
+		}
+		if status.Code != Unresolvable {
+			potential = append(potential, i)
+		}
+	}
+	return potential, true
+}
+
+// mayFree reports whether a node meets the demands once all its pods below a priority are gone.
+func (c *Cluster) mayFree(node int, demands []columnar.Demand, below int32) bool {
+	table := c.engine.table
+	return !slices.ContainsFunc(demands, func(d columnar.Demand) bool {
+		free := table.Free(node, d.Dim)
+		for i := table.FirstBelow(node, below); i < len(table.Priorities(node)) && free < d.Amount; i++ {
+			free = saturated(free, table.Request(node, i, d.Dim))
+		}
+		return free < d.Amount
+	})
+}
+
+// harmsNoMore reports whether the sample's best does the workloads no more harm than the best of all nodes.
+func (l *losses) harmsNoMore(sampled, best *Candidate) bool {
+	is, was := l.outagesBy(sampled.Victims), l.outagesBy(best.Victims)
+	depletesMore := func(from depletion) bool { return l.countDepleted(sampled, from) > l.countDepleted(best, from) }
+	return len(is) <= len(was) && highestPriority(is) <= highestPriority(was) &&
+		!depletesMore(depletesIntact) && !depletesMore(depletesDamaged)
+}
+
+// countDepleted counts the workloads that a candidate depletes to the given degree or worse.
+func (l *losses) countDepleted(k *Candidate, from depletion) int {
+	depleted := make(map[workloadKey]bool)
+	for w, harm := range l.depletions(k) {
+		if harm >= from {
+			depleted[w] = true
+		}
+	}
+	return len(depleted)
+}
