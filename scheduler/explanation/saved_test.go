@@ -15,7 +15,7 @@ import (
 // Answers that released versions printed lose nothing when today's types read and write them.
 func TestSavedAnswers(t *testing.T) {
 	t.Run("0e043fd", reopenAll)
-	for _, version := range []string{"703e857", "09f59b0", "70681f4", "c7d4427", "1603128", "fd020e1", "c4572e5"} {
+	for _, version := range []string{"703e857", "09f59b0", "70681f4", "c7d4427", "1603128", "fd020e1", "c4572e5", "b92a19e"} {
 		t.Run(version, func(t *testing.T) {
 			reopenAll(t)
 			t.Run("state-queue", reopen[explanation.List])
