@@ -124,10 +124,11 @@ func outcomes(b *strings.Builder, t *tally) {
 }
 
 func wrongBySums(b *strings.Builder, t *tally) {
-	fmt.Fprintf(b, "\n== Sums alone would have got %d of %d decisions wrong ==\n\n", t.falseFits+t.vainPreemptions, t.decisions)
+	fmt.Fprintf(b, "\n== Sums alone would have missed %d of %d preemptions ==\n\n", t.missedPreemptions, t.preempted)
 	chart(b, []line{
-		{"fits, but no GPU has room", t.falseFits},
-		{"preempts, and still none has", t.vainPreemptions},
+		{"fits, but it has to preempt", t.missedPreemptions},
+		{"fits, but not on that node", t.falseFits - t.missedPreemptions},
+		{"preempts, but frees no GPU", t.vainPreemptions},
 	})
 }
 

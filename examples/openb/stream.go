@@ -22,6 +22,8 @@ type tally struct {
 	// By the nodes' sums alone, so many pods would have been told that they fit, or would have
 	// preempted, on a node where no GPU has room for them.
 	falseFits, vainPreemptions int
+	// So many of the pods that had to preempt would have been told that they fit.
+	missedPreemptions int
 
 	// Beside kube-scheduler's decisions: how many are better, by which order, and how
 	// many pods it would have evicted from the same cluster each time.
@@ -69,7 +71,7 @@ func stream(ctx context.Context, w *world, evaluator *preemption.Evaluator, pods
 		t.latencies = append(t.latencies, now()-started)
 
 		t.count(decision)
-		if err := t.countBySums(ctx, &bySums, w.cluster, pending); err != nil {
+		if err := t.countBySums(ctx, &bySums, w.cluster, decision); err != nil {
 			return nil, err
 		}
 		if decision.Outcome == preemption.OutcomeUnhelpful {
@@ -109,13 +111,16 @@ func (t *tally) count(decision *preemption.Result) {
 }
 
 // countBySums asks an evaluator that lacks the filter for single GPUs, and counts a wrong answer.
-func (t *tally) countBySums(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, pending *preemption.Pod) error {
-	decision, err := e.Preempt(ctx, c, pending)
+func (t *tally) countBySums(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, right *preemption.Result) error {
+	decision, err := e.Preempt(ctx, c, right.Preemptor)
 	if err != nil || !strands(c, decision) {
 		return err
 	}
 	if decision.Outcome == preemption.OutcomeFits {
 		t.falseFits++
+		if right.Outcome == preemption.OutcomePreempt {
+			t.missedPreemptions++
+		}
 	} else {
 		t.vainPreemptions++
 	}
