@@ -14,7 +14,7 @@ const (
 	slotsPerGPU = 8
 )
 
-// A machine lists the GPUs of each of its NUMA nodes.
+// A machine lists the working GPUs of each of its NUMA nodes.
 type machine [][]int
 
 // A request is for the same amount of one or more GPUs, which have to be on one NUMA node.
@@ -71,9 +71,10 @@ func (r request) optionsOn(gpu int) (options []part) {
 	return options
 }
 
-// fitsBeside reports whether an earlier allocation is still free.
-func (a allocation) fitsBeside(used allocation) bool {
-	return !slices.ContainsFunc(a, func(p part) bool { return !used.hasRoomFor(p) })
+// isFree reports whether the GPUs of an earlier allocation still work, and have room for it.
+func (m machine) isFree(a, used allocation) bool {
+	working := slices.Concat(m...)
+	return !slices.ContainsFunc(a, func(p part) bool { return !slices.Contains(working, p.gpu) || !used.hasRoomFor(p) })
 }
 
 // hasRoomFor reports whether a part can be added. A GPU is either shared or partitioned.

@@ -3,7 +3,7 @@ package main
 import "example.com/preemption"
 
 // gpuSum is the resource that adds up a node's GPUs. The filter makes the answer right, and this sum lets Preempt
-// skip the nodes that cannot win.
+// skip the nodes that cannot win. Do not lower it when a GPU fails, because the pods on that GPU still count in it.
 const gpuSum = "example.com/gpu-milli"
 
 // A claim is the Object of a pod that needs GPUs.
@@ -54,17 +54,30 @@ func devicesFor(pod *preemption.Pod, node *preemption.Node, others []*preemption
 	}
 
 	if own.held != nil {
-		return own.held, own.held.fitsBeside(used)
+		return own.held, gpus.isFree(own.held, used)
 	}
 	devices = gpus.allocate(own.request, used)
 	return devices, devices != nil
 }
 
-// holding returns a copy of a pod that holds these devices. The cluster's own pods must not be modified.
+// holding returns a copy of a pod that holds these devices, and requests its sum. The cluster's own pods must not
+// be modified.
 func holding(pod *preemption.Pod, devices allocation) *preemption.Pod {
 	changed := pod.Clone()
 	if c, needsGPUs := pod.Object.(claim); needsGPUs {
 		changed.Object = claim{c.request, devices}
+		changed.Requests[gpuSum] = c.request.sum()
 	}
 	return changed
+}
+
+func held(pod *preemption.Pod) allocation {
+	c, _ := pod.Object.(claim)
+	return c.held
+}
+
+// lacksDevices reports whether a pod needs GPUs and holds none.
+func lacksDevices(pod *preemption.Pod) bool {
+	c, needsGPUs := pod.Object.(claim)
+	return needsGPUs && c.held == nil
 }

@@ -77,6 +77,9 @@ func (x situation) play(ctx context.Context) error {
 		return err
 	}
 	s := &scheduler{cluster, preemption.Evaluator{Filters: filters()}}
+	if err := s.start(); err != nil {
+		return err
+	}
 	fmt.Println(x.title)
 	for range 2 {
 		victims, err := cycle(ctx, s, x.pending)
@@ -84,14 +87,14 @@ func (x situation) play(ctx context.Context) error {
 			return err
 		}
 		for _, v := range victims {
-			fmt.Printf("  %s is evicted from %s\n", v.Name, v.Object.(claim).held)
+			fmt.Printf("  %s is evicted from %s\n", v.Name, held(v))
 			if err := cluster.RemovePod(v.Namespace, v.Name); err != nil {
 				return err
 			}
 		}
 	}
 	for _, p := range cluster.PodsOn(cluster.Node("node")) {
-		fmt.Printf("  %s runs on %s\n", p.Name, p.Object.(claim).held)
+		fmt.Printf("  %s runs on %s\n", p.Name, held(p))
 	}
 	return nil
 }

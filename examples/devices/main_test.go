@@ -35,13 +35,13 @@ func Example() {
 // No GPU is overcommitted, every nominee gets its device, and no victim of a single pod could be spared.
 func TestBursts(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range uint64(25) {
+	for seed := range uint64(40) {
 		if err := newBurst(t, seed, filters(), seen).play(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
 	t.Log(seen)
-	for _, kind := range []string{"victims", "nominated pods", "nominated gangs", "overtaken nominees"} {
+	for _, kind := range []string{"victims", "nominated pods", "nominated gangs", "overtaken nominees", "restarted nominees", "nominees on a failed GPU"} {
 		if seen[kind] < 20 {
 			t.Errorf("the bursts have only %d %s", seen[kind], kind)
 		}
@@ -60,14 +60,16 @@ func TestBurstsFailIfTheFilterIgnoresNominees(t *testing.T) {
 	t.Error("no burst has noticed")
 }
 
-// A burst is pods and gangs that arrive at a full cluster. Their cycles and the victims' exits come in any order.
+// A burst is pods and gangs that arrive at a full cluster. Their cycles, the victims' exits, restarts and failures
+// of GPUs come in any order.
 type burst struct {
 	*scheduler
 	random  *rand.Rand
 	jobs    [][]*preemption.Pod // that are not bound
 	leaving []*preemption.Pod
-	// overtaken has the nominees to whose node a higher priority has come.
+	// overtaken has the nominees to whose node a higher priority has come, or whose GPU has failed.
 	overtaken map[string]bool
+	failed    map[string]int // the GPU that a node has lost
 	seen      map[string]int
 }
 
@@ -75,7 +77,7 @@ func newBurst(t *testing.T, seed uint64, filters []preemption.Filter, seen map[s
 	random := rand.New(rand.NewPCG(seed, 1))
 	sizes := []request{share(23), share(47), share(65), share(81), whole(1), whole(2), partition(1), partition(2), partition(4)}
 	size := func() request { return sizes[random.IntN(len(sizes))] }
-	b := &burst{random: random, overtaken: map[string]bool{}, seen: seen}
+	b := &burst{random: random, overtaken: map[string]bool{}, failed: map[string]int{}, seen: seen}
 	state := preemption.ClusterState{CustomGroups: true}
 	for i := range 5 {
 		n := newNode(fmt.Sprint("n", i), machine{{0, 1}, {2, 3}})
@@ -120,6 +122,9 @@ func (b *burst) play() error {
 				return err
 			}
 		}
+		if err := b.disturb(); err != nil {
+			return err
+		}
 		if err := b.step(take(b.random, &b.jobs)); err != nil {
 			return err
 		}
@@ -128,6 +133,59 @@ func (b *burst) play() error {
 		}
 	}
 	return nil
+}
+
+func (b *burst) disturb() error {
+	switch b.random.IntN(15) {
+	case 0:
+		return b.restart()
+	case 1:
+		nodes := b.cluster.Nodes()
+		return b.fail(nodes[b.random.IntN(len(nodes))], b.random.IntN(4))
+	}
+	return nil
+}
+
+// restart builds the cluster from what an API server knows, which is all but the nominees' devices.
+func (b *burst) restart() (err error) {
+	state := b.cluster.State()
+	state.Pods = slices.Clone(state.Pods)
+	for i, p := range state.Pods {
+		if p.NominatedNode != "" {
+			state.Pods[i] = holding(p, nil)
+			b.seen["restarted nominees"]++
+		}
+	}
+	b.cluster, err = preemption.NewCluster(state)
+	if err != nil {
+		return err
+	}
+	return b.start()
+}
+
+// fail takes a GPU from a node that has lost none yet. Its pods stay, as they do on Kubernetes.
+func (b *burst) fail(n *preemption.Node, gpu int) error {
+	if _, ok := b.failed[n.Name]; ok {
+		return nil
+	}
+	b.failed[n.Name] = gpu
+	for _, p := range b.cluster.NominatedTo(n.Name) {
+		if holdsGPU(p, gpu) {
+			b.overtaken[p.Name] = true
+			b.seen["nominees on a failed GPU"]++
+		}
+	}
+	var working machine
+	for _, gpus := range n.Object.(machine) {
+		working = append(working, slices.DeleteFunc(slices.Clone(gpus), func(g int) bool { return g == gpu }))
+	}
+	changed := *n
+	changed.Object = working
+	return b.cluster.UpdateNode(&changed)
+}
+
+func holdsGPU(p *preemption.Pod, gpu int) bool {
+	return slices.ContainsFunc(held(p), func(x part) bool { return x.gpu == gpu })
 }
 
 func take[T any](random *rand.Rand, list *[]T) T {
@@ -157,6 +215,9 @@ func (b *burst) step(job []*preemption.Pod) error {
 		if due && (now.NodeName != was.NominatedNode || !slices.Equal(held(now), held(was))) {
 			return fmt.Errorf("%s did not get %s on %s", was, held(was), was.NominatedNode)
 		}
+		if gpu, ok := b.failed[now.NodeName]; ok && holdsGPU(now, gpu) {
+			return fmt.Errorf("%s is bound to a GPU that has failed", now)
+		}
 		for _, p := range b.cluster.NominatedTo(now.NodeName) {
 			if p.Priority < now.Priority && now.NodeName != "" {
 				b.overtaken[p.Name] = true
@@ -166,6 +227,11 @@ func (b *burst) step(job []*preemption.Pod) error {
 	}
 	if slices.ContainsFunc(job, func(p *preemption.Pod) bool { return b.latest(p).NominatedNode != "" }) {
 		b.jobs = append(b.jobs, job)
+	}
+	if len(job) == 1 {
+		if err := b.checkRoom(before, b.latest(job[0])); err != nil {
+			return err
+		}
 	}
 	switch {
 	case due && len(job) > 1:
@@ -178,7 +244,29 @@ func (b *burst) step(job []*preemption.Pod) error {
 	return nil
 }
 
-func held(p *preemption.Pod) allocation { return p.Object.(claim).held }
+// checkRoom wants a pod to start if a GPU has room for it, and to leave the nominees their devices if it can.
+func (b *burst) checkRoom(before *preemption.Cluster, pod *preemption.Pod) error {
+	for _, n := range before.Nodes() {
+		var binding, all allocation // without and with the lower nominees
+		for _, p := range slices.Concat(before.PodsOn(n), before.NominatedTo(n.Name)) {
+			if p.Name == pod.Name {
+				continue
+			}
+			all = append(all, held(p)...)
+			if p.NodeName != "" || p.Priority >= pod.Priority {
+				binding = append(binding, held(p)...)
+			}
+		}
+		gpus, r := n.Object.(machine), pod.Object.(claim).request
+		if pod.NodeName == "" && gpus.allocate(r, binding) != nil {
+			return fmt.Errorf("%s does not start, but %s has room", pod, n.Name)
+		}
+		if pod.NodeName == n.Name && gpus.allocate(r, all) != nil && !gpus.isFree(held(pod), all) {
+			return fmt.Errorf("%s takes a nominee's GPU beside a free one", pod)
+		}
+	}
+	return nil
+}
 
 // checkVictims puts back each victim. A decision spares the more important pods first, terminating or not, so the
 // terminating ones count as gone here only if they are less important than that victim.
@@ -194,12 +282,7 @@ func (b *burst) checkVictims(before *preemption.Cluster, pod *preemption.Pod, vi
 				used = append(used, held(p)...)
 			}
 		}
-		r := pod.Object.(claim).request
-		total := r.sum() // a nominee and its terminating victim both count in the sum
-		for _, x := range used {
-			total += x.amount
-		}
-		if total <= n.Allocatable[gpuSum] && n.Object.(machine).allocate(r, used) != nil {
+		if n.Object.(machine).allocate(pod.Object.(claim).request, used) != nil {
 			return fmt.Errorf("%s evicts %s, but has room beside it", pod, spared)
 		}
 	}
