@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"example.com/preemption"
 )
@@ -157,7 +158,7 @@ func tell(c *preemption.Cluster, x *preemption.Examination) *Decision {
 }
 
 func row(k *preemption.Candidate, best *preemption.Node) Candidate {
-	row := Candidate{Node: k.Node.Name, Chosen: k.Node == best, Violations: k.Violations, Victims: podNames(k.Pods()), Pods: len(k.Pods()), Start: "-"}
+	row := Candidate{Node: k.Node.Name, Chosen: k.Node == best, Violations: k.Violations, Victims: podNames(k.Pods()), Pods: len(k.Pods())}
 	highest := int32(-1 << 31)
 	for i, p := range k.Pods() {
 		if i == 0 {
@@ -166,19 +167,25 @@ func row(k *preemption.Candidate, best *preemption.Node) Candidate {
 		row.Sum += int64(p.Priority)
 		highest = max(highest, p.Priority)
 	}
-	earliest := int64(-1)
+	var earliest time.Time
 	for _, p := range k.Pods() {
-		if p.Priority != highest || p.Start.IsZero() {
-			continue
-		}
-		if at := int64(p.Start.Sub(epoch).Seconds()); earliest < 0 || at < earliest {
-			earliest = at
+		if p.Priority == highest && !p.Start.IsZero() && (earliest.IsZero() || p.Start.Before(earliest)) {
+			earliest = p.Start
 		}
 	}
-	if earliest >= 0 {
-		row.Start = fmt.Sprint(earliest)
-	}
+	row.Start = startText(earliest)
 	return row
+}
+
+// startText shows the seconds that a user has typed, and the date of a pod from a real cluster.
+func startText(start time.Time) string {
+	switch since := start.Sub(epoch); {
+	case start.IsZero():
+		return "-"
+	case since >= 0 && since < 24*time.Hour:
+		return fmt.Sprint(int64(since.Seconds()))
+	}
+	return start.Format(time.DateTime)
 }
 
 func (d *Decision) conclude(x *preemption.Examination) {

@@ -21,6 +21,10 @@ type (
 	taint struct {
 		Effect string `json:"effect"`
 	}
+	volume struct {
+		Claim     *struct{} `json:"persistentVolumeClaim"`
+		Ephemeral *struct{} `json:"ephemeral"`
+	}
 	port struct {
 		HostPort int32 `json:"hostPort"`
 	}
@@ -39,6 +43,8 @@ func (in *importer) noteLeftOut(s *spec) {
 		"pod anti-affinity is": s.Affinity.AntiPod.set(),
 		"topology spread is":   slices.ContainsFunc(s.Spread, func(c spreadConstraint) bool { return c.WhenUnsatisfiable != "ScheduleAnyway" }),
 		"taints are":           slices.ContainsFunc(s.Taints, func(t taint) bool { return t.Effect != "PreferNoSchedule" }),
+		"volumes are":          slices.ContainsFunc(s.Volumes, func(v volume) bool { return v.Claim != nil || v.Ephemeral != nil }),
+		"device claims are":    len(s.ResourceClaims) > 0,
 		"host ports are":       slices.ContainsFunc(slices.Concat(s.Containers, s.InitContainers), hostPort),
 	} {
 		if has {
