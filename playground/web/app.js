@@ -36,6 +36,10 @@ function load(next) {
   $("release").value = situation.release;
   $("victims").value = situation.victims || "";
   $("budgetPolicy").value = situation.budgetPolicy || "";
+  $("placement-part").hidden = !situation.gang;
+  $("placement").value = situation.gang && situation.gang.best ? "best" : "";
+  $("resource").value = scarcest();
+  $("notes").replaceChildren();
   $("budgets-part").open = Boolean(situation.budgets && situation.budgets.length);
   refresh();
 }
@@ -171,7 +175,7 @@ function movePod(podName, node) {
 
 const whole = (text) => Math.trunc(Number(text)) || 0;
 
-const podFields = [["priority", "Priority"], ["cpu", "cpu (m)"], ["memory", "memory (Mi)"], ["gpu", "GPUs"], ["start", "Start (s)"], ["grace", "Grace (s)"]];
+const podFields = [["priority", "Priority"], ["cpu", "cpu (m)"], ["memory", "memory (Mi)"], ["gpu", "GPUs"], ["start", "Start (s after 2026-01-01)"], ["grace", "Grace (s)"]];
 const nodeFields = [["cpu", "cpu (m)"], ["memory", "memory (Mi)"], ["gpu", "GPUs"], ["pods", "Pods at most (0: 110)"]];
 
 // drawEditor shows the form of the chosen pod or node. While the same is chosen the
@@ -295,6 +299,7 @@ function wire() {
   for (const key of ["release", "victims", "budgetPolicy"]) {
     $(key).addEventListener("change", (event) => change((s) => { s[key] = event.target.value || undefined; }));
   }
+  $("placement").addEventListener("change", (event) => change((s) => { s.gang.best = event.target.value === "best"; }));
   $("settings").addEventListener("submit", (event) => event.preventDefault());
   $("resource").addEventListener("change", drawCluster);
   $("count").addEventListener("input", (event) => setCount(Number(event.target.value)));
@@ -317,14 +322,12 @@ function wire() {
     $("exported").select();
   })));
   $("import").addEventListener("click", () => {
-    $("notes").replaceChildren();
     const got = attempt(() => ask("import", $("imported").value));
-    if (!got) {
-      $("error").scrollIntoView({ block: "center" });
-      return;
+    if (got) {
+      load(got.situation);
+      $("notes").replaceChildren(...(got.notes || []).map((n) => make("li", {}, n)));
     }
-    load(got.situation);
-    $("notes").replaceChildren(...(got.notes || []).map((n) => make("li", {}, n)));
+    scrollTo(0, 0); // the answer, the error and the notes are at the top
   });
   $("skip").addEventListener("click", (event) => {
     event.preventDefault(); // the address holds the situation

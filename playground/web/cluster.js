@@ -46,6 +46,17 @@ function playScene() {
   return { pods: all.filter((d) => d.node), pending: all.filter((d) => !d.node), node };
 }
 
+// scarcest returns the resource that the most nodes lack for a pending pod, and cpu if none is lacking.
+function scarcest() {
+  const nodesLacking = (resource) => {
+    const asked = Math.max(0, ...situation.pending.map((p) => p[resource] || 0));
+    const free = new Map(situation.nodes.map((n) => [n.name, n[resource] || 0]));
+    for (const p of situation.pods) free.set(p.node, free.get(p.node) - (p[resource] || 0));
+    return situation.nodes.filter((n) => asked > 0 && free.get(n.name) < asked).length;
+  };
+  return Object.keys(units).reduce((most, resource) => (nodesLacking(resource) > nodesLacking(most) ? resource : most));
+}
+
 function drawCluster() {
   const resource = $("resource").value;
   const drawing = {
@@ -56,8 +67,9 @@ function drawCluster() {
   for (const d of drawing.scene.pods) {
     if (drawing.byNode.has(d.node)) drawing.byNode.get(d.node).push(d);
   }
-  const biggest = { name: "", title: "pending", [resource]: drawing.most };
-  keyed($("cluster"), [...situation.nodes, biggest], buildNode, (element, n) => drawNode(element, n, drawing));
+  const asked = drawing.scene.pending.reduce((sum, d) => sum + (d.pod[resource] || 0), 0);
+  const pending = { name: "", title: "pending", [resource]: Math.max(drawing.most, asked) };
+  keyed($("cluster"), [...situation.nodes, pending], buildNode, (element, n) => drawNode(element, n, drawing));
 }
 
 function buildNode(n) {
@@ -78,7 +90,7 @@ function drawNode(element, n, drawing) {
   else if (scene.node === n.name) classes.push("current");
   if (n.cordoned) classes.push("cordoned");
   set(element, { class: classes.join(" ") });
-  const rem = (drawing.small ? 8 : 15) * Math.max(0.25, (n[resource] || 0) / drawing.most);
+  const rem = (drawing.small ? 8 : 15) * Math.min(1.5, Math.max(0.25, (n[resource] || 0) / drawing.most));
   set(stack, { style: `height:${rem.toFixed(2)}rem` });
   if (n.name) {
     const used = pods.filter((d) => !d.state.includes("gone")).reduce((sum, d) => sum + (d.pod[resource] || 0), 0);
@@ -97,7 +109,7 @@ function drawNode(element, n, drawing) {
 }
 
 function buildPod(d) {
-  return make("button", { type: "button", draggable: "true", "data-pod": d.name });
+  return make("button", { type: "button", draggable: "true", "data-pod": d.name }, make("span"), make("span"));
 }
 
 const stateWords = { gone: "away", goes: "has to go", tried: "looked at", terminating: "terminating" };
@@ -112,9 +124,11 @@ function drawPod(bar, { pod, state }, n, pixels, entry, { resource, palette }) {
   set(bar, {
     title: words, "aria-label": words, "aria-pressed": String(pod.name === selected), tabindex: pod.name === entry ? "0" : "-1",
     class: `pod ${state.join(" ")}${budgets.length ? " budget" : ""}${colour > 4 ? " light" : ""}`,
-    style: `height:${(share * 100).toFixed(2)}%;--colour:${scale[colour]}`,
-    text: share * pixels < 11 ? "" : `${pod.name} · ${pod.priority}`, // no room for a line of text
+    style: `height:${(share * 100).toFixed(2)}%;--colour:${scale[colour]};--digits:${String(pod.priority).length}`,
   });
+  const hasRoomForText = share * pixels >= 11;
+  set(bar.firstElementChild, { text: hasRoomForText ? pod.name : "" });
+  set(bar.lastElementChild, { text: hasRoomForText ? ` · ${pod.priority}` : "" });
 }
 
 function covers(budget, pod) {

@@ -6,7 +6,8 @@ function drawAnswer() {
   $("walk").hidden = !answer;
   const others = answer && answer.waiting ? ` (${answer.waiting === 1 ? "Another pod is" : answer.waiting + " other pods are"} pending: the one of the highest priority is decided.)` : "";
   $("headline").textContent = answer ? answer.headline + others : "";
-  $("event-title").textContent = hasPolicy() ? "The event" : "What kube-scheduler says";
+  const refusedGang = situation.gang && answer && answer.outcome === "unhelpful"; // those words are the library's
+  $("event-title").textContent = hasPolicy() || refusedGang ? "The event" : "What kube-scheduler says";
   $("event").textContent = answer ? answer.event || "(nothing: it fits)" : "";
   $("at").max = Math.max(0, steps() - 1);
   drawExplanation();

@@ -11,12 +11,29 @@ var newestRelease = preemption.ReleaseNewest.String()
 // Presets are the situations that the page offers. It opens on the first.
 func Presets() []Situation {
 	return []Situation{
+		simplest(),
 		article("A budget over the batch pods: five victims, two of them violate it", 10_000, 3000, true, false),
 		article("Five full nodes: 3000m asked for, and emptying a node frees 2500m", 1000, 3000, false, false),
 		article("The same pod with priority 10000: six victims on one node", 10_000, 3000, false, false),
 		article("Preemption policy Never: it waits", 10_000, 3000, false, true),
 		article("Priority 100: nothing is below it", 100, 3000, false, false),
 		greedy(), budgetRace(), gang(), thrash(), chain(),
+	}
+}
+
+// simplest is two full nodes, and one victim of the lowest priority.
+func simplest() Situation {
+	run := func(app, node string, priority int32) Pod {
+		return Pod{
+			Name: app, Node: node, Priority: priority, CPU: 1000, Start: 60, Grace: 30,
+			Labels: map[string]string{"app": app}, Owner: "ReplicaSet/" + app,
+		}
+	}
+	return Situation{
+		Title: "Two full nodes: the pod of the lowest priority is evicted", Release: newestRelease,
+		Nodes:   []Node{{Name: "node-1", CPU: 2000}, {Name: "node-2", CPU: 2000}},
+		Pods:    []Pod{run("db", "node-1", 2000), run("report", "node-1", 100), run("cache", "node-2", 500), run("batch", "node-2", 10)},
+		Pending: []Pod{{Name: "web", Priority: 1000, CPU: 1000, Labels: map[string]string{"app": "web"}, Owner: "ReplicaSet/web"}},
 	}
 }
 
@@ -93,7 +110,7 @@ func budgetRace() Situation {
 func gang() Situation {
 	s := Situation{
 		Title: "A gang of three: of use together only", Release: newestRelease,
-		Gang: &Gang{Name: "job", Priority: 50, Best: true},
+		Gang: &Gang{Name: "job", Priority: 50},
 		Nodes: []Node{
 			{Name: "node-1", CPU: 8000, GPU: 4}, {Name: "node-2", CPU: 8000, GPU: 4}, {Name: "node-3", CPU: 8000, GPU: 4},
 		},
