@@ -85,6 +85,35 @@ func TestNarrowKeepsToTheSample(t *testing.T) {
 	}
 }
 
+// The first node is the cheapest, so the search itself tries no other.
+func TestNarrowNoticesInfeasibleNodesThatAreNotCheap(t *testing.T) {
+	nodes := []fwk.NodeInfo{fullNode("a", 1)}
+	for _, name := range strings.Fields("b c d e f behind") {
+		nodes = append(nodes, fullNode(name, 5))
+	}
+	volumes := []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}}
+	for _, tc := range []struct {
+		name, infeasible string
+		volumes          []v1.Volume
+		devices          []v1.PodResourceClaim
+		want             string
+	}{
+		{name: "a plain pod", infeasible: "c", want: "[a behind]"},
+		{name: "a volume", volumes: volumes, infeasible: "f", want: "[a behind]"},
+		{name: "a device", devices: []v1.PodResourceClaim{{}}, infeasible: "f", want: "[a behind]"},
+		{name: "a volume that every node can use", volumes: volumes, want: "[a]"},
+	} {
+		pod := newPod("urgent", 10)
+		pod.Spec.Volumes, pod.Spec.ResourceClaims = tc.volumes, tc.devices
+		search := searchWith(map[string]*fwk.Status{tc.infeasible: fwk.NewStatus(fwk.UnschedulableAndUnresolvable)})
+		search.Sample = func(int32) (int32, int32) { return 0, 6 }
+		narrowed := postfilter.Narrow(t.Context(), handle{}, state{requested: 1}, pod, byResources, search)
+		if got, err := narrowed.NodesForStatusCode(nodes, fwk.Unschedulable); fmt.Sprint(got) != tc.want || err != nil {
+			t.Errorf("%s: the nodes are %v with error %v, want %s", tc.name, got, err, tc.want)
+		}
+	}
+}
+
 func TestNarrowReadsNoPodIfNoResourceIsLacking(t *testing.T) {
 	search := searchWith(nil)
 	search.MayEvict = func(_, pod *v1.Pod) bool {

@@ -3,6 +3,8 @@ package postfilter
 import (
 	"slices"
 
+	v1 "k8s.io/api/core/v1"
+	policy "k8s.io/api/policy/v1"
 	fwk "k8s.io/kube-scheduler/framework"
 )
 
@@ -36,6 +38,28 @@ func (n *Narrowed[Lister]) takeSample(nodes []fwk.NodeInfo, outlines outliner) (
 		}
 	}
 	return s
+}
+
+// hasInfeasible reports whether a dry run refuses one of the sample's full nodes. NodeResourcesFit runs before most
+// filters, so a full node in the wrong zone looks like a candidate. The search has tried only the cheapest nodes,
+// which say little about the others. So this also tries the first few, which the sample's offset makes random.
+func (n *Narrowed[Lister]) hasInfeasible(nodes []*fullNode, pdbs []*policy.PodDisruptionBudget) bool {
+	refuses := func(node *fullNode) bool {
+		_, _, status := n.dryRun(node, pdbs)
+		return status.IsRejected()
+	}
+	probes := nodes[:min(len(nodes), probesFor(n.preemptor))]
+	return slices.ContainsFunc(nodes, (*fullNode).isRefused) || slices.ContainsFunc(probes, refuses)
+}
+
+// probesFor returns how many nodes hasInfeasible tries. If half of the nodes are infeasible, three probes miss that
+// once in 8 decisions, and ten once in 1,024. A claim often rules out so many, which is worth the time.
+func probesFor(pod *v1.Pod) int {
+	isClaim := func(v v1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil }
+	if len(pod.Spec.ResourceClaims) > 0 || slices.ContainsFunc(pod.Spec.Volumes, isClaim) {
+		return 10
+	}
+	return 3
 }
 
 // fromOffset returns the nodes in the order of the sample, and the number of its candidates.

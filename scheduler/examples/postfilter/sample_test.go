@@ -145,6 +145,10 @@ func TestVictimsAreAsGoodAsDefaultPreemptions(t *testing.T) {
 		"anti-affinity refuses most": func(c *cluster, node int) {
 			c.addRunning(newPod(fmt.Sprint("db-", node), "db", 2000, nil), c.nodes[node].Name, 1000+node)
 		},
+		"the refused nodes are never the cheapest": func(c *cluster, node int) {
+			*c.pods[node].Spec.Priority = 999
+			c.addRunning(newPod(fmt.Sprint("db-", node), "db", 2000, nil), c.nodes[node].Name, 1000+node)
+		},
 		"a port refuses most": func(c *cluster, node int) {
 			holder := newPod(fmt.Sprint("proxy-", node), "proxy", 2000, nil)
 			holder.Spec.Containers[0].Ports = port
