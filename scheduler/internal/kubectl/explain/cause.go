@@ -1,13 +1,16 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 	"example.com/preemption/scheduler/internal/kubectl/workload"
@@ -189,22 +192,47 @@ func withoutRepeatedCounts(refusal, cause string) string {
 	return head
 }
 
-// gangCause says why a gang does not fit as it is.
+// gangCause says why a gang gets no nodes. It looks first for a member that gets no node even by itself.
 func gangCause(ctx context.Context, s *situation.Situation, g *Gang) (string, error) {
+	var preempting *preemption.Pod
 	for i, pod := range g.Members {
-		if i > 0 && maps.Equal(pod.Requests, g.Members[i-1].Requests) {
-			continue // members of one size are mostly alike, and a gang may have thousands
+		if i > 0 && alike(pod, g.Members[i-1]) {
+			continue // a gang may have thousands
 		}
-		x, err := examineFilters(ctx, s, s.EvaluatorFor(pod), pod)
+		r, err := s.EvaluatorFor(pod).Preempt(ctx, s.Cluster, pod)
 		if err != nil {
 			return "", err
 		}
-		if x.Outcome != preemption.OutcomeFits {
-			cause, err := infeasible(s, pod, x, rollout{})
-			return fmt.Sprintf("for member %s, %s", pod.Name, cause), err
+		switch {
+		case r.Outcome == preemption.OutcomeFits:
+		case r.Outcome == preemption.OutcomePreempt && g.Policy != preemption.GangNeverPreempts:
+			preempting = cmp.Or(preempting, pod)
+		default:
+			return memberCause(ctx, s, pod)
 		}
 	}
-	return fmt.Sprintf("its members fit one by one, but the nodes cannot hold %d of them together", g.MinCount), nil
+	together := fmt.Sprintf("but the nodes cannot hold %d of them together", g.MinCount)
+	if preempting == nil {
+		return "its members fit one by one, " + together, nil
+	}
+	shortage, err := memberCause(ctx, s, preempting)
+	return join("its members could each get a node by preemption, "+together, shortage), err
+}
+
+func memberCause(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (string, error) {
+	x, err := examineFilters(ctx, s, s.EvaluatorFor(pod), pod)
+	if err != nil {
+		return "", err
+	}
+	cause, err := infeasible(s, pod, x, rollout{})
+	return fmt.Sprintf("for member %s, %s", pod.Name, cause), err
+}
+
+// alike reports whether two pods ask for the same resources on the same nodes.
+func alike(a, b *preemption.Pod) bool {
+	x, y := &kube.PodOf(a).Spec, &kube.PodOf(b).Spec
+	return maps.Equal(a.Requests, b.Requests) && maps.Equal(x.NodeSelector, y.NodeSelector) &&
+		reflect.DeepEqual(x.Affinity, y.Affinity) && reflect.DeepEqual(x.Tolerations, y.Tolerations)
 }
 
 // join joins the parts that are not empty. A part that ends with a full stop loses it if another follows.

@@ -89,7 +89,7 @@ func contentOf(ctx context.Context, s *situation.Situation, r *explain.Report) *
 		Verdict: strings.TrimSuffix(text.Verdict(r)+" Cause: "+r.Cause, " Cause: "),
 		State:   e.State,
 		Decides: e.DecidedBy,
-		Message: e.Message,
+		Message: text.Event(r),
 		Rules:   e.KubernetesVersion,
 		When:    s.Now.UTC().Format("2 January 2006, 15:04 MST"),
 
