@@ -179,6 +179,8 @@ func whyPending(s *situation.Situation, r *Report) []string {
 	case tried:
 		return []string{fmt.Sprintf("it is pending all the same: %s ago the scheduler said %q; either the cluster has changed since, and the pod waits for its next try, or something not looked at here holds it",
 			ago(s, c.LastTransitionTime), c.Message)}
+	case len(s.Plugins.AwaitedVolumes(p)) > 0:
+		return nil // the scheduler has come to it, and another warning names the claim
 	}
 	return []string{"it is pending all the same: the scheduler may not have come to it yet"}
 }

@@ -10,6 +10,7 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/history"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
@@ -49,7 +50,11 @@ func warningsOnVictims(s *situation.Situation, victims []explanation.Victim) []s
 func warnOfVictims(s *situation.Situation, victims []explanation.Victim, warn func(string, ...any)) {
 	for _, v := range victims {
 		name := v.Namespace + "/" + v.Name
-		switch p := s.Cluster.Pod(v.Namespace, v.Name); {
+		p := s.Cluster.Pod(v.Namespace, v.Name)
+		if p != nil && !v.Terminating && history.Undeleted(kube.PodOf(p)) {
+			warn(history.UndeletedWarning, name)
+		}
+		switch {
 		case p != nil && IsMirror(kube.PodOf(p)):
 			warn("victim %s is a static pod: only its mirror pod is deleted, so evicting it frees nothing", name)
 		case v.Terminating:
