@@ -39,7 +39,7 @@ func BenchmarkRecentVictims(b *testing.B) {
 				recent = append(recent, predecessor(state.Pods[i*len(state.Pods)/count]))
 			}
 			recent = append(recent, earlier.play(b, c, preemption.Evaluator{}, true)...)
-			besideASample(b, c, recent[len(recent)-count:])
+			besideASample(b, c, preemption.Evaluator{RecentVictims: recent[len(recent)-count:]}, 1000)
 		})
 	}
 	b.Run("no other will do", func(b *testing.B) {
@@ -55,8 +55,64 @@ func BenchmarkRecentVictims(b *testing.B) {
 			state.Pods = append(state.Pods, last)
 			recent = append(recent, predecessor(last))
 		}
-		besideASample(b, fixture.NewCluster(b, state), recent)
+		besideASample(b, fixture.NewCluster(b, state), preemption.Evaluator{RecentVictims: recent}, 1000)
 	})
+}
+
+// BenchmarkLastReplicas compares a decision on 5,000 nodes with one on a sample. The scheduler has been running, so
+// the index of replicas is built. "The first decision" builds it.
+func BenchmarkLastReplicas(b *testing.B) {
+	e := preemption.Evaluator{SpareLastReplicas: true}
+	state := burst{nodes: 5000}.cluster(rand.New(rand.NewPCG(1, 3)))
+	compare := func(name string, millicores int64) {
+		b.Run(name, func(b *testing.B) {
+			c := fixture.NewCluster(b, state)
+			burst{preemptors: 50, millicores: millicores}.play(b, c, e, false)
+			besideASample(b, c, e, millicores)
+		})
+	}
+	compare("a small pod", 1000)
+	compare("most of a node", 12000)
+	for _, p := range state.Pods {
+		p.Owner.Name = p.Name
+	}
+	compare("no replica is spare", 1000)
+	b.Run("the first decision", func(b *testing.B) {
+		for b.Loop() {
+			b.StopTimer()
+			c := fixture.NewCluster(b, state)
+			b.StartTimer()
+			_, err := e.Preempt(b.Context(), c, urgent(0, 1000))
+			check(b, err)
+		}
+	})
+}
+
+// BenchmarkUpdateOfAReplica replaces the oldest pod of a workload of 50,000, which is the index's worst case.
+func BenchmarkUpdateOfAReplica(b *testing.B) {
+	for _, indexed := range []bool{false, true} {
+		b.Run(fmt.Sprint("SpareLastReplicas=", indexed), func(b *testing.B) {
+			const replicas = 50_000
+			state := burst{nodes: 5000}.cluster(rand.New(rand.NewPCG(1, 3)))
+			for i, p := range state.Pods {
+				p.Owner, p.Start = preemption.Owner{}, time.Unix(int64(1+i), 0)
+				if i < replicas {
+					p.Owner = preemption.Owner{Kind: "ReplicaSet", Name: "large"}
+				}
+			}
+			c := fixture.NewCluster(b, state)
+			e := preemption.Evaluator{SpareLastReplicas: indexed}
+			_, err := e.Preempt(b.Context(), c, urgent(0, 1000))
+			check(b, err)
+			for i := 0; b.Loop(); i++ {
+				replacement := *state.Pods[i%replicas]
+				replacement.Start = time.Unix(int64(1e6+i), 0)
+				if err := c.UpdatePod(&replacement); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
 }
 
 func predecessor(p *preemption.Pod) *preemption.Pod {
@@ -64,12 +120,12 @@ func predecessor(p *preemption.Pod) *preemption.Pod {
 }
 
 // besideASample times 50 decisions that evict, on either side. Each is carried out, and the list keeps its length.
-func besideASample(b *testing.B, c *preemption.Cluster, recent []*preemption.Pod) {
+func besideASample(b *testing.B, c *preemption.Cluster, sparing preemption.Evaluator, millicores int64) {
 	const decisions = 50
 	timed := func(e preemption.Evaluator) (took time.Duration) {
 		c := c.Clone()
 		for i, evicting := 1000, 0; evicting < decisions; i++ {
-			pod := urgent(i, 1000)
+			pod := urgent(i, millicores)
 			start := time.Now()
 			r, err := e.Preempt(b.Context(), c, pod)
 			elapsed := time.Since(start)
@@ -85,7 +141,7 @@ func besideASample(b *testing.B, c *preemption.Cluster, recent []*preemption.Pod
 	}
 	var ours, sample time.Duration
 	for b.Loop() {
-		ours += timed(preemption.Evaluator{RecentVictims: recent})
+		ours += timed(sparing)
 		sample += timed(preemption.Evaluator{Sampling: preemption.DefaultSampling(rand.New(rand.NewPCG(1, 4)).IntN)})
 	}
 	b.ReportMetric(float64(ours)/float64(decisions*b.N), "ns/op")

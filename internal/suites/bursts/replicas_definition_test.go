@@ -222,3 +222,49 @@ func playAgainstDefinition(t *testing.T, seed uint64, branches map[string]int) {
 		}
 	}
 }
+
+// Crowded clusters have every setting with every other, elastic groups, nominees and constraints.
+func TestLastReplicasLeaveNobodyPendingUnderAnySettings(t *testing.T) {
+	t.Parallel()
+	changed := 0
+	for seed := range uint64(size.Of(150, 3000)) {
+		w := world.New(world.Seeded(seed, 11))
+		q := w.Crowded()
+		for _, p := range q.State.Pods {
+			p.Owner = preemption.Owner{Kind: "ReplicaSet", Name: world.Pick(w, "web", "web", "api", p.Name)}
+		}
+		c, sparing := fixture.NewCluster(t, q.State), q.Evaluator
+		sparing.SpareLastReplicas = true
+		d := newLastReplicas(c, nil)
+		compare := func(outcome, plainOutcome preemption.Outcome, deleted, plainDeleted []*preemption.Pod) {
+			if slices.Equal(deleted, plainDeleted) && outcome == plainOutcome {
+				return
+			}
+			changed++
+			if outcome != preemption.OutcomePreempt && outcome != preemption.OutcomeFits || len(d.outages(plainDeleted)) == 0 ||
+				len(deleted) > 2*len(plainDeleted) || top(deleted) > top(plainDeleted) {
+				t.Errorf("seed %d: the rule turns %s %v into %s %v", seed, plainOutcome, plainDeleted, outcome, deleted)
+			}
+		}
+		plain, err := q.Evaluator.Preempt(t.Context(), c, q.Pod)
+		check(t, err)
+		got, err := sparing.Preempt(fixture.Strict(t), c, q.Pod)
+		check(t, err)
+		compare(got.Outcome, plain.Outcome, got.Delete, plain.Delete)
+
+		planner := planners[seed%2]
+		plainPlan, err := q.Evaluator.PreemptGroup(t.Context(), c, q.Gang, planner)
+		check(t, err)
+		gotPlan, err := sparing.PreemptGroup(fixture.Strict(t), c, q.Gang, planner)
+		check(t, err)
+		compare(gotPlan.Outcome, plainPlan.Outcome, gotPlan.Delete, plainPlan.Delete)
+
+		if len(q.State.Queues) > 0 { // their rules depend on Eligible, so a second decision has to be legal without its own
+			check(t, preemptiontest.CheckResult(c, nil, q.Pod, got, preemptiontest.Settings{Evaluator: sparing}))
+			check(t, preemptiontest.CheckGang(c, gotPlan, preemptiontest.Settings{Evaluator: sparing}))
+		}
+	}
+	if changed < 5 {
+		t.Errorf("the rule has changed only %d decisions", changed)
+	}
+}

@@ -144,6 +144,33 @@ func TestClustersSettle(t *testing.T) {
 	}
 }
 
+func TestClustersSettleWithSpareLastReplicas(t *testing.T) {
+	t.Parallel()
+	clusters, changed := size.Of(150, 6000), 0
+	for seed := range uint64(clusters) {
+		victims := make(map[bool]string)
+		for _, spare := range []bool{false, true} {
+			w := contended(t, seed)
+			w.Policy.Evaluator.SpareLastReplicas = spare
+			for i, a := range w.Arrivals {
+				if i%3 > 0 { // the others stay the only pods of their workloads
+					a.Pod.Owner.Name = a.Pod.Queue
+				}
+			}
+			for _, p := range wantSettled(t, fmt.Sprint("seed ", seed, ", the rule is ", spare), w).Preemptions {
+				victims[spare] += fmt.Sprint(p.Victims)
+			}
+		}
+		if victims[false] != victims[true] {
+			changed++
+		}
+	}
+	t.Logf("the rule changes the course of %d of %d clusters", changed, clusters)
+	if changed == 0 {
+		t.Error("want some")
+	}
+}
+
 func TestPodWithoutAGuaranteeStartsNoCircle(t *testing.T) {
 	wantSettled(t, "through a ByPriority queue", oneNode(t, circleThroughOld...))
 	wantSettled(t, "between two teams", oneNode(t, circleOfTwoTeams...))
