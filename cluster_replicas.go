@@ -10,13 +10,14 @@ import (
 // make every update linear in the size of the workload.
 type replicaHeaps struct {
 	ofWorkload map[workloadKey]*replicaHeap
-	// places is indexed by a pod's number. With it a pod can be removed even if it was modified in place.
+	// places is indexed by a pod's number, and covers all running pods. A search can so learn whether a pod is
+	// spare without reading it, which is several times faster.
 	places []replicaPlace
 }
 
 type replicaPlace struct {
-	heap  *replicaHeap // nil if the pod is no running replica
-	index int
+	heap            *replicaHeap // nil if the pod is no running replica
+	index, priority int32
 }
 
 type replicaHeap struct {
@@ -35,8 +36,7 @@ func compareAge(a, b *Pod) int {
 	return cmp.Or(cmp.Compare(startOf(a.Start), startOf(b.Start)), cmp.Compare(a.Name, b.Name))
 }
 
-// replicasOf returns the heap of a workload's running replicas.
-func (c *Cluster) replicasOf(w workloadKey) []replica {
+func (c *Cluster) replicaHeaps() *replicaHeaps {
 	if c.workloads.replicas.Load() == nil {
 		heaps := &replicaHeaps{ofWorkload: make(map[workloadKey]*replicaHeap)}
 		for id := range int32(len(c.pods.entries)) {
@@ -46,10 +46,7 @@ func (c *Cluster) replicasOf(w workloadKey) []replica {
 		}
 		c.workloads.replicas.CompareAndSwap(nil, heaps)
 	}
-	if h := c.workloads.replicas.Load().ofWorkload[w]; h != nil {
-		return h.replicas
-	}
-	return nil
+	return c.workloads.replicas.Load()
 }
 
 // oldestBelow returns the oldest pod in the part of a heap that has the given root, or nil if there is none. It
@@ -69,11 +66,12 @@ func oldestBelow(replicas []replica, root int, skip map[*Pod]bool) *Pod {
 }
 
 func (x *replicaHeaps) add(id int32, p *Pod) {
-	if !isReplica(p) {
-		return
-	}
 	for int(id) >= len(x.places) {
 		x.places = append(x.places, replicaPlace{})
+	}
+	x.places[id].priority = p.Priority
+	if !isReplica(p) {
+		return
 	}
 	w, _ := workloadOf(p)
 	if x.ofWorkload[w] == nil {
@@ -87,7 +85,7 @@ func (x *replicaHeaps) remove(id int32) {
 		return
 	}
 	h := x.places[id].heap
-	heap.Remove(h, x.places[id].index)
+	heap.Remove(h, int(x.places[id].index))
 	x.places[id] = replicaPlace{}
 	if h.Len() == 0 {
 		delete(x.ofWorkload, h.workload)
@@ -95,7 +93,7 @@ func (x *replicaHeaps) remove(id int32) {
 }
 
 func (x *replicaHeaps) clone() *replicaHeaps {
-	clone := &replicaHeaps{make(map[workloadKey]*replicaHeap, len(x.ofWorkload)), make([]replicaPlace, len(x.places))}
+	clone := &replicaHeaps{make(map[workloadKey]*replicaHeap, len(x.ofWorkload)), slices.Clone(x.places)}
 	for w, original := range x.ofWorkload {
 		h := &replicaHeap{clone, w, slices.Clone(original.replicas)}
 		clone.ofWorkload[w] = h
@@ -106,7 +104,10 @@ func (x *replicaHeaps) clone() *replicaHeaps {
 	return clone
 }
 
-func (h *replicaHeap) notePlace(i int) { h.all.places[h.replicas[i].id] = replicaPlace{h, i} }
+func (h *replicaHeap) notePlace(i int) {
+	place := &h.all.places[h.replicas[i].id]
+	place.heap, place.index = h, int32(i)
+}
 
 // The remaining methods are those of [heap.Interface].
 

@@ -227,7 +227,7 @@ func TestDimensionsAreGivenBack(t *testing.T) {
 	check := func(arithmetic bool) {
 		t.Helper()
 		e := &Evaluator{}
-		fast, ok := e.preemptFast(context.Background(), c, preemptor)
+		fast, ok := e.preemptFast(context.Background(), c, preemptor, nil)
 		if !ok || (fast.FilterRuns == 0) != arithmetic {
 			t.Fatalf("decided by the engine: %t, with %+v; want it by arithmetic alone: %t", ok, fast, arithmetic)
 		}

@@ -33,8 +33,10 @@ func (l *losses) outagesBy(victims []*Victim) (outages []*Pod) {
 
 // A secondDecision is the attempt to avoid the worst outage of a first decision.
 type secondDecision struct {
-	evaluator Evaluator // it makes the attempt
+	evaluator Evaluator                       // it makes the attempt
+	eligible  func(*Pod, *Victim, *Node) bool // that of the first decision
 	losses    *losses
+	places    []replicaPlace
 	first     *Candidate
 	worst     *Pod // as outagesBy returns it
 	forGang   bool
@@ -50,12 +52,11 @@ func (e *Evaluator) secondDecisionAfter(c *Cluster, victims []*Victim, violation
 	if len(outages) == 0 {
 		return nil
 	}
-	s := &secondDecision{evaluator: *e, losses: l, first: &Candidate{Victims: victims, Violations: violations}, worst: outages[0]}
-	s.evaluator.Eligible = func(preemptor *Pod, v *Victim, n *Node) bool {
-		// Eligible is asked about every node of a group, and one refusal is enough.
-		spared := n == v.Nodes[0] && slices.ContainsFunc(v.Pods, func(p *Pod) bool { return !s.mayEvict(p, v) })
-		return !spared && (e.Eligible == nil || e.Eligible(preemptor, v, n))
+	s := &secondDecision{
+		evaluator: *e, eligible: e.Eligible, losses: l, places: c.replicaHeaps().places,
+		first: &Candidate{Victims: victims, Violations: violations}, worst: outages[0],
 	}
+	s.evaluator.Eligible = s.allows
 	return s
 }
 
@@ -67,22 +68,37 @@ func (e *Evaluator) secondDecisionFor(c *Cluster, first *Result) *secondDecision
 	return e.secondDecisionAfter(c, first.Victims, first.Violations)
 }
 
-func (s *secondDecision) mayEvict(p *Pod, v *Victim) bool {
-	return p.Priority < s.worst.Priority || !s.losses.runs(p) || isReplica(p) && s.isSpare(p, v)
+// allows is the Eligible of the second decision. That is asked about every node of a group, but one refusal is enough.
+func (s *secondDecision) allows(preemptor *Pod, v *Victim, n *Node) bool {
+	spared := func(p *Pod) bool {
+		// A terminating pod may be one that isStuck has made up. All others are the cluster's own.
+		return p.Termination == NotTerminating && s.spares(s.losses.cluster.pods.numberOf(p), v.Pods)
+	}
+	if n == v.Nodes[0] && slices.ContainsFunc(v.Pods, spared) {
+		return false
+	}
+	return s.eligible == nil || s.eligible(preemptor, v, n)
 }
 
-// isSpare reports whether a replica's workload stays up, whichever other spare replicas are evicted with it. A gang
-// may clear any nodes, so the oldest replica has to stay. A single pod clears only one.
-func (s *secondDecision) isSpare(p *Pod, v *Victim) bool {
-	w, _ := workloadOf(p)
-	replicas := s.losses.cluster.replicasOf(w)
-	if oldestBelow(replicas, 0, s.losses.lingering) != p {
+// spares reports whether a pod has to stay, given the pods that would be evicted with it. A gang may clear any
+// nodes, so every workload's oldest replica stays. A single pod clears one, so a replica elsewhere will do.
+func (s *secondDecision) spares(id int32, together []*Pod) bool {
+	c, lingering := s.losses.cluster, s.losses.lingering
+	own := c.pods.at(id)
+	if c.isLeaving(id) || lingering[own.pod] || s.places[id].priority < s.worst.Priority {
+		return false
+	}
+	workload := s.places[id].heap
+	switch {
+	case workload == nil || workload.Len() == 1:
 		return true
+	case oldestBelow(workload.replicas, 0, lingering) != own.pod:
+		return false
 	}
 	staysElsewhere := func(other replica) bool {
-		return other.pod.NodeName != p.NodeName && s.losses.runs(other.pod) && !slices.Contains(v.Pods, other.pod)
+		return c.pods.at(other.id).home != own.home && !lingering[other.pod] && !slices.Contains(together, other.pod)
 	}
-	return !s.forGang && slices.ContainsFunc(replicas, staysElsewhere)
+	return s.forGang || !slices.ContainsFunc(workload.replicas, staysElsewhere)
 }
 
 // isWorth reports whether the victims of the second decision are to replace those of the first. The factor of two

@@ -20,7 +20,7 @@ func (e *Evaluator) breakTies(ctx context.Context, c *Cluster, best *Result) (*R
 	if err != nil || restricted == nil {
 		return best, context.Cause(ctx)
 	}
-	sampled, err := restricted.preemptOnce(ctx, c, best.Preemptor)
+	sampled, err := restricted.preemptOnce(ctx, c, best.Preemptor, nil)
 	if err != nil {
 		return best, context.Cause(ctx)
 	}
