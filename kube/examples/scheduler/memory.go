@@ -19,8 +19,8 @@ const (
 	passOver   = time.Minute
 )
 
-// A memory is what became of the last evictions. A decision over all nodes repeats itself, so without it the
-// scheduler would take all replicas of a service, or return for ever to a pod whose deletion is denied.
+// A memory is what became of the last evictions. The same pods look cheapest at every decision, so without it
+// the scheduler would keep evicting from one service, or return for ever to a pod whose deletion is denied.
 type memory struct {
 	victims   []*preemption.Pod // the oldest first
 	evictedAt []time.Time       // parallel to victims
