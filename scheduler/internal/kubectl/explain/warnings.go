@@ -7,7 +7,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/history"
@@ -29,9 +28,14 @@ func warnings(s *situation.Situation, r *Report) []string {
 	if text := affinityToVictims(x); text != "" {
 		list = append(list, text)
 	}
-	if s := preemption.DefaultSampling(nil); x.Potential > 0 && s.Count(x.Potential) < x.Potential && len(x.Candidates) > 1 {
+	switch sample := s.Sampling(); {
+	case sample.Count(x.Potential) == x.Potential || len(x.Candidates) < 2:
+	case sample.TiesOnly:
+		warn("all %d potential nodes were looked at; the scheduler breaks ties among about %d candidates from a random start, "+
+			"and may choose other victims that are as cheap", x.Potential, sample.Count(x.Potential))
+	default:
 		warn("all %d potential nodes were looked at; the scheduler stops after about %d candidates from a random start, and may choose worse",
-			x.Potential, s.Count(x.Potential))
+			x.Potential, sample.Count(x.Potential))
 	}
 	return list
 }

@@ -29,6 +29,9 @@ func (m *Model) noteSimplifications(ctx context.Context, r *simulate.Report) err
 	if sampled {
 		s.Note("all nodes were compared; above 100 nodes kube-scheduler compares a sample, and may choose other nodes and victims")
 	}
+	if sample, nodes := s.Sampling(), len(s.Cluster.Nodes()); sample.TiesOnly && sample.Count(nodes) < nodes && m.cycles > 0 {
+		s.Note("the profile's preemption plugin breaks ties in a sample of the nodes, and may choose other victims that are as cheap")
+	}
 	for _, note := range notes {
 		s.Note("%s", note)
 	}

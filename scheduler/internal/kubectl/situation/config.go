@@ -29,6 +29,7 @@ import (
 type Config struct {
 	Profile *config.KubeSchedulerProfile
 	policy  decide.Policy
+	args    plugin.Args
 	ignored []string
 	unknown []string // plugins
 	// withPolicy are the entries of pluginConfig that hold a policy, whatever their name.
@@ -129,6 +130,9 @@ func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedu
 		}
 		if pc.Name != plugin.Name {
 			continue
+		}
+		if err == nil {
+			c.args, err = argsOf(pc.Args)
 		}
 		if err != nil {
 			return Config{}, fmt.Errorf("profile %s: plugin %s: %w", profile.SchedulerName, plugin.Name, err)

@@ -1,0 +1,31 @@
+package situation
+
+import (
+	"k8s.io/apimachinery/pkg/runtime"
+	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/plugin"
+)
+
+// argsOf reads the plugin's arguments, once PolicyOf has validated them.
+func argsOf(raw runtime.Object) (args plugin.Args, err error) {
+	err = frameworkruntime.DecodeInto(raw, &args)
+	return args, err
+}
+
+// Sampling returns the sample in which the scheduler looks for victims. The answers themselves compare all nodes.
+func (s *Situation) Sampling() *preemption.Sampling {
+	sample, args := preemption.DefaultSampling(nil), &s.Config.args
+	if !s.Plugins.PostFiltersWith(plugin.Name) {
+		return sample
+	}
+	if percent := args.MinCandidateNodesPercentage; percent != nil {
+		sample.Percent = int(*percent)
+	}
+	if least := args.MinCandidateNodesAbsolute; least != nil {
+		sample.Min = int(*least)
+	}
+	sample.TiesOnly = !args.Shadow && args.Nodes != plugin.NodesSample
+	return sample
+}
