@@ -55,7 +55,7 @@ func (d *Decider) roundFor(c upstream.Candidate, preemptor upstream.ExecutorPree
 	}
 	var shadow *comparison
 	if d.policy.Shadow {
-		shadow = p.comparison(d.newGuard(preemptor.GetNamespace(), preemptor.Priority()))
+		shadow = d.compareWithIntent(p, d.newGuard(preemptor.GetNamespace(), preemptor.Priority()), victims)
 	}
 	if r == nil || r.candidate != nil || !slices.Equal(r.victims, victims) {
 		reservation, _ := d.evictions.reserve(victims, false)

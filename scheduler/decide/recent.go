@@ -6,7 +6,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 )
@@ -24,14 +23,13 @@ type recentVictims struct {
 	decided []time.Time       // for each of them
 }
 
-// add keeps only what the library reads, and only of the pods that are a loss to a workload.
+// add keeps only what the library reads, and only of the pods that still run.
 func (r *recentVictims) add(victims []*v1.Pod) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, pod := range victims {
-		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && running(pod) {
-			r.pods = append(r.pods, &preemption.Pod{Namespace: pod.Namespace, Name: pod.Name, UID: string(pod.UID),
-				Owner: preemption.Owner{Kind: owner.Kind, Name: owner.Name}})
+		if running(pod) {
+			r.pods = append(r.pods, &preemption.Pod{Namespace: pod.Namespace, Name: pod.Name, UID: string(pod.UID), Owner: ownerOf(pod)})
 			r.decided = append(r.decided, time.Now())
 		}
 	}

@@ -51,12 +51,14 @@ type comparison struct {
 	guard  *guard // nil if the policy is upstream's
 	intent Decision
 	now    time.Time
+	spares bool // the policy's victims avoid an outage
 }
 
-func (p *preemptor) comparison(g *guard) *comparison {
+func (d *Decider) compareWithIntent(p *preemptor, g *guard, victims []*v1.Pod) *comparison {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	return &comparison{g, p.intent, time.Now()}
+	intent := p.intent
+	p.mu.Unlock()
+	return &comparison{g, intent, time.Now(), d.harmBy(intent.Victims).avoids(d.harmBy(victims))}
 }
 
 // reportShadow reports a round that has evicted anybody. kube-scheduler repeats one that has failed.
@@ -85,7 +87,7 @@ func (r *round) reportShadow(ctx context.Context) {
 	case intent.Outcome == Unhelpful:
 		report.Result = ShadowHeldBack
 	case intent.Outcome != Preempts:
-	case len(report.Spared) == 0 && equallyGood(g, intent, victims, violations):
+	case len(report.Spared) == 0 && !r.shadow.spares && equallyGood(g, intent, victims, violations):
 		report.Result = ShadowSame
 	default:
 		report.Result = ShadowOtherVictims

@@ -40,6 +40,7 @@ func TestVictimsGoAtThePaceOfTheirPDB(t *testing.T) {
 		"exact":               func(s *setup) { s.args = Args{Budgets: BudgetsExact, EvictInTurn: "1h"} },
 		"best":                paths["best"],
 		"cross-check":         paths["cross-check"],
+		"last replicas":       paths["last replicas"],
 		"custom filter":       paths["custom filter"],
 	} {
 		t.Run(name, func(t *testing.T) {

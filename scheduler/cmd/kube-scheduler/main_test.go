@@ -105,8 +105,10 @@ func TestOnControlPlane(t *testing.T) {
 			"DefaultPreemption would evict the pods that Preemption protects")
 		fails(c.start("", sample(t, "budgets: AsUpstream", "budgets: Exact", "# evictInTurn", "evictInTurn",
 			"- name: DefaultPreemption", "- name: ImageLocality")), "DefaultPreemption would evict")
-		fails(c.start("", sample(t, "# sparePinned", "sparePinned", "- name: DefaultPreemption", "- name: ImageLocality")),
-			"DefaultPreemption would evict the pods that Preemption protects")
+		for _, argument := range []string{"sparePinned", "spareLastReplicas"} {
+			fails(c.start("", sample(t, "# "+argument, argument, "- name: DefaultPreemption", "- name: ImageLocality")),
+				"DefaultPreemption would evict the pods that Preemption protects")
+		}
 		c.Kubectl(t, "", "create", "serviceaccount", "nobody")
 		nobody := c.KubeconfigFor(t, c.Kubectl(t, "", "create", "token", "nobody"))
 		fails(c.start("", sample(t)+"clientConnection: {kubeconfig: "+nobody+"}"), "may not list and watch namespaces, nodes,")

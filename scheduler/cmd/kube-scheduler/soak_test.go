@@ -143,7 +143,7 @@ func (s *soak) restart(end func(*controlplane.Process)) {
 	}
 	// Only the best set is sure to be found wherever the judge finds one.
 	config := sample(s.t, append(slices.Clone(respected), "victims: Reprieve", "victims: Best",
-		"# neverEvict", "neverEvict", "# minRunTime: 10m", fmt.Sprint("minRunTime: ", soakRunTime))...)
+		"# spareLastReplicas", "spareLastReplicas", "# neverEvict", "neverEvict", "# minRunTime: 10m", fmt.Sprint("minRunTime: ", soakRunTime))...)
 	s.port = controlplane.FreePorts(s.t, 1)[0]
 	s.scheduler = s.start("", config, "--leader-elect=false", "--secure-port="+s.port,
 		"--authorization-always-allow-paths=/metrics")

@@ -58,6 +58,7 @@ type play struct {
 	lastEviction  time.Time
 	victims       map[string]*v1.Pod
 	setbacks      map[string]int // how often each pod has lost its nomination
+	outages       int            // evictions of the last pod that a workload has on any node
 	breaches      []string       // the evictions that must not happen
 	broken        []*workload    // the atomic groups that have lost a pod
 	interrupted   []*workload    // those of them for which a request has failed since
@@ -122,6 +123,9 @@ func (p *play) populate(random *rand.Rand) {
 			milliCPU: 250 << (i % 4), graceSeconds: []int64{1, 30, 30}[random.IntN(3)], scheduler: v1.DefaultSchedulerName}
 		if p.secondScheduler && i%2 == 0 {
 			w.scheduler, w.graceSeconds = secondScheduler, 30 // or DefaultPreemption evicts them every second
+		}
+		if p.spareLastReplicas {
+			w.kind = "ReplicaSet"
 		}
 		if p.atomicVictims && i%3 == 0 { // these get no PDB
 			p.addGroup(w, 1)

@@ -1,0 +1,122 @@
+package plugin
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+func ownedBy(kind, name string, p *v1.Pod) *v1.Pod {
+	p.OwnerReferences = []metav1.OwnerReference{{Kind: kind, Name: name, Controller: new(true)}}
+	return p
+}
+
+// replicas returns pods of a service that share so much of a node.
+func replicas(service, on string, n int, cpu, start int64) (pods []*v1.Pod) {
+	for i := range n {
+		pods = append(pods, ownedBy("ReplicaSet", service, pod(fmt.Sprint(service, "-", on, "-", i), on, 10, cpu/int64(n), start)))
+	}
+	return pods
+}
+
+// services gives each entry a node, and has the earlier ones start later.
+func services(args Args, names ...string) setup {
+	s := setup{args: args}
+	for i, name := range names {
+		on := fmt.Sprint("n", i+1)
+		s.nodes, s.pods = append(s.nodes, node(on, 2000)), append(s.pods, replicas(name, on, 1, 2000, int64(1000-i))...)
+	}
+	return s
+}
+
+// The snapshot shows none of the evictions.
+func TestLastReplicasGoLastInABurst(t *testing.T) {
+	for _, more := range []string{"", "crossCheck: Full", "nodes: Sample", "nodes: Sample, crossCheck: Full",
+		"budgets: Respected, victims: Best, sparePinned: true", "budgets: Exact, evictInTurn: 1m, minRunTime: 1m"} {
+		t.Run(more, func(t *testing.T) {
+			args, err := parseArgs(&runtime.Unknown{Raw: []byte("{spareLastReplicas: true, " + more + "}")})
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := services(*args, "checkout", "cart", "cart", "search", "search")
+			b := newPolicyBench(t, s)
+			b.wantEvicts(urgent("a"), "n2", "cart-n2-0")
+			b.wantEvicts(urgent("b"), "n4", "search-n4-0")
+			b.wantEvicts(urgent("c"), "n1", "checkout-n1-0")
+			b.wantAgreement()
+
+			s.args.SpareLastReplicas = false
+			newPolicyBench(t, s).wantEvicts(urgent("a"), "n1", "checkout-n1-0")
+		})
+	}
+}
+
+// The pods tie by kube-scheduler's criteria, and it keeps the one that is named.
+func TestLastReplicasInShadowMode(t *testing.T) {
+	for _, c := range []struct{ kept, evicted, result string }{
+		{"search-n1-0", "checkout-n1-0", "other_victims"},
+		{"checkout-n1-0", "search-n1-0", "same"},
+	} {
+		b := newPolicyBench(t, setup{args: Args{SpareLastReplicas: true, Shadow: true}, nodes: []*v1.Node{node("n1", 4000), node("small", 100)},
+			pods: slices.Concat(replicas("checkout", "n1", 1, 2000, 1), replicas("search", "n1", 1, 2000, 1), replicas("search", "small", 1, 100, 1))})
+		b.plugin.MoreImportantVictim = func(x, _ victim) bool { return x.Pods()[0].GetPod().Name == c.kept }
+		shadowDecisions.Reset()
+		b.wantEvicts(urgent("a"), "n1", c.evicted)
+		if want := "shadow_decisions_total " + c.result + " 1"; !slices.Contains(series(t, "test"), want) {
+			t.Errorf("no series %q", want)
+		}
+	}
+}
+
+// The first victim terminates on n1. The pod needs either the rest there, or all pods of n2.
+func TestResumedPreemptorSparesLastReplicas(t *testing.T) {
+	job := []*v1.Pod{ownedBy("Job", "job", pod("job", "n2", 10, 2000, 2))}
+	for name, c := range map[string]struct {
+		rest, other   []*v1.Pod
+		with, without string
+	}{
+		"a move would cause an outage": {replicas("search", "n1", 2, 1000, 2), replicas("checkout", "n2", 1, 2000, 2), "n1", "n2"},
+		"a move avoids an outage":      {replicas("checkout", "n1", 1, 1000, 2), replicas("search", "n2", 2, 2000, 2), "n2", "n1"},
+		"that takes too many pods":     {replicas("checkout", "n1", 1, 1000, 2), replicas("search", "n2", 4, 2000, 2), "n1", "n1"},
+		"a Job is no substitute":       {replicas("checkout", "n1", 1, 1000, 2), job, "n1", "n1"},
+	} {
+		for on, want := range map[bool]string{true: c.with, false: c.without} {
+			s := halfCleared()
+			s.args.SpareLastReplicas, s.nodes = on, append(s.nodes, node("small", 100))
+			s.pods = slices.Concat(s.pods[:1], c.rest, c.other, replicas("search", "small", 1, 100, 1))
+			if got, status := newPolicyBench(t, s).schedule(nominatedTo("n1", urgent("a"))); got != want {
+				t.Errorf("%s, with the argument %t: node %q (%v), want %s", name, on, got, status, want)
+			}
+		}
+	}
+}
+
+// The pod needs checkout and one replica of search, or four of search. Each round evicts one pod.
+func TestInterruptedEvictionsStillSpareTheLastReplica(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newPolicyBench(t, setup{args: Args{SpareLastReplicas: true, Budgets: BudgetsRespected}, nodes: []*v1.Node{node("n1", 4000)},
+			pods: slices.Concat(replicas("checkout", "n1", 1, 1500, 2), replicas("search", "n1", 5, 2500, 1))})
+		var evicted []string
+		allowed := 0
+		b.onRemoval(func(pod string) error {
+			if len(evicted) == allowed {
+				return errors.New("injected")
+			}
+			evicted = append(evicted, pod)
+			return nil
+		})
+		for range 4 {
+			allowed++
+			b.tryFor(1, "library", nominatedTo("n1", urgent("a")))
+		}
+		if len(evicted) != 4 || slices.Contains(evicted, "checkout-n1-0") {
+			t.Errorf("evicted %v, want four replicas of search", evicted)
+		}
+	})
+}
