@@ -3,6 +3,7 @@ module example.com/preemption/scheduler/upstream
 go 1.26.0
 
 require (
+	example.com/preemption v0.0.0
 	example.com/preemption/scheduler v0.0.0-00010101000000-000000000000
 	github.com/google/go-cmp v0.7.0
 	go.etcd.io/etcd/server/v3 v3.7.0
@@ -18,7 +19,6 @@ require (
 require (
 	cel.dev/expr v0.25.1 // indirect
 	cyphar.com/go-pathrs v0.2.5 // indirect
-	example.com/preemption v0.0.0 // indirect
 	example.com/preemption/kube v0.0.0 // indirect
 	github.com/Azure/go-ansiterm v0.0.0-20250102033503-faa5f7b0171c // indirect
 	github.com/NYTimes/gziphandler v1.1.1 // indirect

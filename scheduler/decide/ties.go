@@ -1,0 +1,66 @@
+package decide
+
+import (
+	"cmp"
+	"slices"
+
+	fwk "k8s.io/kube-scheduler/framework"
+
+	"example.com/preemption"
+)
+
+// maxDraws bounds the samples of one decision. Under a policy a denial costs a second, and a draw far less.
+const maxDraws = 8
+
+func tiesOnly(s *preemption.Sampling) bool { return s != nil && s.TiesOnly }
+
+// draw asks the library. A sample decides between equally cheap nodes, unless the pod has one of them already.
+func (a *attempt) draw(e preemption.Evaluator, preemptor *preemption.Pod) (*preemption.Result, error) {
+	cluster, sample := a.state.cluster, a.options.Sampling
+	if nodes := len(cluster.Nodes()); !tiesOnly(sample) || sample.Count(nodes) == nodes || a.policy.Shadow || a.soFar.resumes {
+		return e.Preempt(a.ctx, cluster, preemptor)
+	}
+	if stays, err := a.stay(e, preemptor); stays != nil || err != nil {
+		return stays, err
+	}
+	e.Sampling = sample
+	for draws := 1; ; draws++ {
+		r, err := e.Preempt(a.ctx, cluster, preemptor)
+		if err != nil || a.guard == nil || draws == maxDraws || !slices.ContainsFunc(objectsOf(r.Delete), a.failures.wasDenied) {
+			return r, err
+		}
+	}
+}
+
+// stay returns the answer on the pod's own node if that is as good as the best of all nodes, or else nil.
+func (a *attempt) stay(e preemption.Evaluator, preemptor *preemption.Pod) (*preemption.Result, error) {
+	own := a.ownNode()
+	if own == "" || a.statuses.Get(own).Code() != fwk.Unschedulable {
+		return nil, nil
+	}
+	best, err := e.Preempt(a.ctx, a.state.cluster, preemptor)
+	if err != nil || best.Outcome != preemption.OutcomePreempt || best.Node.Name == own {
+		return best, err
+	}
+	// The library judges the tie. Of these two nodes, each in turn is the sample.
+	e.Statuses = onlyWhere(func(n *preemption.Node) bool { return n.Name == own || n == best.Node })
+	for offset := range 2 {
+		e.Sampling = &preemption.Sampling{Min: 1, TiesOnly: true, Offset: func(int) int { return offset }}
+		if r, err := e.Preempt(a.ctx, a.state.cluster, preemptor); err != nil || r.Node != nil && r.Node.Name == own {
+			return r, err
+		}
+	}
+	return nil, nil
+}
+
+// ownNode returns the node on which the pod waits or has evicted somebody, or "".
+func (a *attempt) ownNode() (node string) {
+	t := a.turn
+	if a.guard == nil && t.round.madeProgress() { // under a policy the pod resumes, and draws no sample
+		node = t.round.node
+	}
+	if t.phase == phaseEvicting || t.phase == phaseBackingOff { // its nomination is that of a round that has failed
+		return node
+	}
+	return cmp.Or(t.nominatedNode(a.decision.Pod), node)
+}

@@ -1,0 +1,203 @@
+package plugin
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/kubernetes/pkg/scheduler/framework"
+
+	"example.com/preemption"
+)
+
+// tied has 300 full nodes of one pod each, in a random order. The pod at index i is the (i+1)th youngest.
+// It seeds the samples of the plugins that the test creates, so the test must not be parallel.
+func tied(t *testing.T, args Args) setup {
+	chance := rand.New(rand.NewPCG(1, 2))
+	randomOffset = chance.IntN
+	t.Cleanup(func() { randomOffset = rand.IntN })
+	s := setup{args: args}
+	for rank, i := range chance.Perm(300) {
+		on := fmt.Sprint("n", i)
+		s.nodes = append(s.nodes, node(on, 2000))
+		s.pods = append(s.pods, ownedBy("ReplicaSet", "web", pod(fmt.Sprint("web-", rank), on, 10, 2000, int64(1000-rank))))
+	}
+	return s
+}
+
+func rankOf(victim *v1.Pod) int { return 1000 - int(victim.Status.StartTime.Unix()) }
+
+// ranks decides for so many new pods on the same cluster. A busy API server keeps the plugin from remembering any.
+func (b *policyBench) ranks(decisions int) (ranks []int) {
+	b.onRemoval(func(string) error { return apierrors.NewTooManyRequests("busy", 1) })
+	for i := range decisions {
+		b.schedule(urgent(fmt.Sprint("a", i)))
+		ranks = append(ranks, rankOf(b.last().Victims[0]))
+	}
+	b.wantAgreement()
+	return ranks
+}
+
+// upstreamRanks has DefaultPreemption decide. It samples adjacent nodes, so their order is drawn each time.
+func (b *policyBench) upstreamRanks(decisions int) (ranks []int) {
+	ctx, state, p, e := b.t.Context(), framework.NewCycleState(), urgent("a"), b.plugin.rest.Evaluator
+	b.framework.RunPreFilterPlugins(ctx, state, p)
+	nodes, err := b.snapshot.List()
+	b.fatal(err)
+	nodes = slices.Clone(nodes)
+	_, count := e.GetOffsetAndNumCandidates(int32(len(nodes)))
+	chance := rand.New(rand.NewPCG(3, 4))
+	for range decisions {
+		chance.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+		// Every node is a candidate. With more of them, its workers would race for the places in the sample.
+		candidates, _, err := e.DryRunPreemption(ctx, state, p, nodes[:count], nil, 0, count)
+		b.fatal(err)
+		ranks = append(ranks, rankOf(e.SelectCandidate(ctx, candidates).Victims().Pods[0]))
+	}
+	return ranks
+}
+
+func TestAgesOfVictimsAreDefaultPreemptions(t *testing.T) {
+	const decisions = 400
+	small := Args{Budgets: BudgetsRespected, Victims: VictimsBest, SparePinned: true, SpareLastReplicas: true}
+	small.MinCandidateNodesAbsolute = new(int32(10))
+	for name, args := range map[string]Args{"default": {}, "a policy and a small sample": small} {
+		b := newPolicyBench(t, tied(t, args))
+		ours, theirs := b.ranks(decisions), b.upstreamRanks(decisions)
+		slices.Sort(ours)
+		slices.Sort(theirs)
+		limit := 1.63 * math.Sqrt(2*decisions) // Kolmogorov and Smirnov's, at the level of 1 %
+		for rank := range 300 {
+			x, _ := slices.BinarySearch(ours, rank)
+			y, _ := slices.BinarySearch(theirs, rank)
+			if math.Abs(float64(x-y)) > limit {
+				t.Fatalf("%s: %d victims are among the %d youngest pods, and %d of DefaultPreemption's", name, x, rank, y)
+			}
+		}
+	}
+}
+
+// Only the three oldest pods are the best victims, each time for another reason. Three samples in ten miss them.
+func TestSampleOnlyBreaksTies(t *testing.T) {
+	const best = 297
+	for name, worsen := range map[string]func(*setup, *v1.Pod){
+		"a PDB":        func(_ *setup, p *v1.Pod) { ready(p, "guarded") },
+		"priority":     func(_ *setup, p *v1.Pod) { *p.Spec.Priority++ },
+		"more victims": func(s *setup, p *v1.Pod) { s.pods = append(s.pods, pod("by-"+p.Name, p.Spec.NodeName, 10, 1, 1000)) },
+		"an outage": func(s *setup, p *v1.Pod) {
+			s.args.SpareLastReplicas = true
+			ownedBy("ReplicaSet", p.Name, p)
+		},
+		"a custom order": func(_ *setup, p *v1.Pod) { p.Labels["dear"] = "yes" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := tied(t, Args{CrossCheck: CrossCheckFull})
+			s.budgets = append(s.budgets, pdb("guarded", best, 0))
+			for _, p := range s.pods[:best] {
+				worsen(&s, p)
+			}
+			b := newPolicyBench(t, s)
+			if name == "a custom order" {
+				b.plugin.Orders = []preemption.Order{{Name: "dear", Compare: func(x, y *preemption.Candidate) int {
+					return cmp.Compare(x.Pods()[0].Labels["dear"], y.Pods()[0].Labels["dear"])
+				}}, preemption.LatestStart}
+			}
+			if ranks := b.ranks(20); slices.Min(ranks) != best || slices.Max(ranks) == best {
+				t.Errorf("the victims have the ranks %v, want several from %d on", ranks, best)
+			}
+		})
+	}
+}
+
+func TestSampleOfAllNodesTakesTheYoungest(t *testing.T) {
+	all, few := tied(t, Args{}), tied(t, Args{})
+	all.args.MinCandidateNodesPercentage = new(int32(100))
+	few.nodes, few.pods = few.nodes[:100], few.pods[:100]
+	for _, s := range []setup{all, few} {
+		if ranks := newPolicyBench(t, s).ranks(20); slices.Max(ranks) > 0 {
+			t.Errorf("on %d nodes the victims have the ranks %v", len(s.nodes), ranks)
+		}
+	}
+}
+
+// The pod waits on the node of the oldest pod, which no sample would choose.
+func TestWaitingPodMovesOnlyToACheaperNode(t *testing.T) {
+	terminate := func(p *v1.Pod) { p.DeletionTimestamp = new(metav1.Now()) }
+	for name, c := range map[string]struct {
+		args   Args
+		change func(*v1.Pod)
+	}{
+		"for a rollout":                 {Args{}, terminate},
+		"for a rollout, under a policy": {Args{Budgets: BudgetsRespected}, terminate},
+		"for its turn":                  {Args{Budgets: BudgetsExact, EvictInTurn: "1h"}, func(p *v1.Pod) { ready(p, "web") }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := tied(t, c.args)
+			s.budgets = append(s.budgets, pdb("web", 300, 0))
+			for _, p := range s.pods {
+				c.change(p)
+			}
+			b, a := newPolicyBench(t, s), createdAgo(0, nominatedTo(s.nodes[299].Name, urgent("a")))
+			wantNode := func(want *v1.Node) {
+				t.Helper()
+				if _, status := b.schedule(a); b.result.NominatedNodeName != want.Name {
+					t.Fatalf("nominated to %q (%v), want %s", b.result.NominatedNodeName, status, want.Name)
+				}
+			}
+			for range 5 {
+				wantNode(s.nodes[299])
+			}
+			s.pods[200] = pod("cheaper", s.nodes[200].Name, 5, 2000, 1)
+			b.replacePods(s.nodes, s.pods...)
+			wantNode(s.nodes[200])
+		})
+	}
+}
+
+// The cheapest node has two victims. Once the first is gone, the other nodes have become as cheap as the rest.
+func TestPodThatHasEvictedDrawsNoOtherNode(t *testing.T) {
+	for _, args := range []Args{{}, {Budgets: BudgetsRespected}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := tied(t, args)
+			own, others := s.nodes[299].Name, s.pods[:299]
+			rest := ownedBy("ReplicaSet", "web", pod("rest", own, 10, 1000, 1))
+			b := newPolicyBench(t, setup{args: args, nodes: s.nodes[299:], pods: []*v1.Pod{pod("first", own, 20, 1000, 1), rest}})
+			b.onRemoval(func(pod string) error { return map[string]error{"rest": errors.New("injected")}[pod] })
+			b.wantDeleted("library", urgent("a"), "first", "rest")
+			b.replacePods(s.nodes, append(others, rest)...)
+			for range 3 {
+				time.Sleep(4 * time.Second)
+				b.wantDeleted("library", nominatedTo(own, urgent("a")), "rest")
+			}
+		})
+	}
+}
+
+// Admission guards the eight youngest pods. Three denials for each would take 24 seconds.
+func TestDeniedPodDrawsAgainAfterASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := tied(t, Args{Budgets: BudgetsRespected})
+		b, a, guarded := newPolicyBench(t, s), urgent("a"), sets.New[string]()
+		for _, p := range s.pods[:8] {
+			guarded.Insert(p.Name)
+		}
+		b.admit(func(pod string) error { return map[bool]error{true: errDenied}[guarded.Has(pod)] })
+		for seconds := 0; !b.attempt("library", a).IsSuccess(); seconds++ {
+			if requests := b.deleted(); len(requests) != 1 || seconds == 15 {
+				t.Fatalf("after %d seconds: requests for %v", seconds, requests)
+			}
+			a = nominatedTo(b.last().Node, urgent("a"))
+			time.Sleep(time.Second)
+		}
+	})
+}
