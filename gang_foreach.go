@@ -1,0 +1,116 @@
+package preemption
+
+import (
+	"cmp"
+	"slices"
+)
+
+// preemptForEach is the attempt that calls Preempt for one member after another, and carries out each decision on a
+// clone. The other searches choose their nodes by sums of requests, which say little under a custom filter. Preempt
+// asks that filter about every node that could win.
+func (c *gangChain) preemptForEach() (finding, error) {
+	clone := &gangClone{Cluster: c.cluster.Clone(), originals: make(map[*Pod]*Pod)}
+	p := c.newPlan()
+	var victims []*Victim
+	for i, m := range c.gang.Members {
+		r, err := c.preemptOn(clone, m)
+		if err != nil {
+			return finding{}, err
+		}
+		if r.Outcome != OutcomeFits && r.Outcome != OutcomePreempt {
+			p.refused(i, noRoom, unschedulable(noRoom))
+			if err := clone.forget(m); err != nil { // it must not hold room against the others
+				return finding{}, err
+			}
+			continue
+		}
+		if err := clone.carryOut(r, m); err != nil {
+			return finding{}, err
+		}
+		p.nodes[i], victims = r.Node, append(victims, r.Victims...)
+	}
+	evictions, ok := c.tenancy().evictionsFor(victims)
+	if !ok || !p.canStart() {
+		return finding{}, nil
+	}
+	p, err := c.confirm(p, evictions)
+	if err != nil || !p.canStart() {
+		return finding{}, err // the other attempts explain a refusal
+	}
+	return findingOf(p, nil)
+}
+
+// preemptOn decides for one member. The gang's priority and policy say whom it may evict.
+func (q *gangQuery) preemptOn(clone *gangClone, member *Pod) (*Result, error) {
+	alone := *member
+	alone.Group, alone.PreemptionPolicy = "", PreemptLowerPriority
+	if q.cluster.beyondUpstream() {
+		alone.Priority = q.gang.Priority // against nominees too
+	}
+	var failure error
+	e := Evaluator{
+		Compare: q.Compare, Budgets: q.Budgets, Pack: q.Pack,
+		AnyPriority: q.AnyPriority || alone.Priority < q.gang.Priority,
+		Eligible:    func(_ *Pod, v *Victim, _ *Node) bool { return clone.originals[v.Pods[0]] == nil && q.mayEvict(v) },
+		Filters: replaceOwn(q.sorted.present, func(f Filter) Filter {
+			if isTopologyFilter(f) {
+				return f
+			}
+			return memberFilter{f, member, clone, &failure}
+		}),
+	}
+	if q.Accept != nil {
+		e.Accept = func(_ *Pod, n *Node, victims []*Victim) Status { return q.Accept(member, n, victims) }
+	}
+	r, err := e.Preempt(q.ctx, clone.Cluster, &alone)
+	return r, cmp.Or(failure, err)
+}
+
+// A gangClone is a cluster in which the members that are placed so far are bound, and their victims are gone.
+type gangClone struct {
+	*Cluster
+	originals map[*Pod]*Pod // the members, by their bound copies
+}
+
+// PodsOn shows custom filters the members themselves, as every other attempt does. A filter may expect that a
+// bound pod has its devices already.
+func (c *gangClone) PodsOn(n *Node) []*Pod {
+	pods := slices.Clone(c.Cluster.PodsOn(n))
+	for i, p := range pods {
+		pods[i] = cmp.Or(c.originals[p], p)
+	}
+	return pods
+}
+
+// carryOut charges the victims to their PDBs, removes them, and binds the member.
+func (c *gangClone) carryOut(r *Result, member *Pod) error {
+	for _, p := range r.Delete {
+		for _, b := range c.coverage([]*Victim{NewPodVictim(p, c.Node(p.NodeName))})[p] {
+			charged := *b
+			charged.Allowed = max(b.Allowed, 1) - 1
+			if err := c.SetBudget(&charged); err != nil {
+				return err
+			}
+		}
+	}
+	for _, p := range slices.Concat(r.Delete, r.Terminating) {
+		if err := c.RemovePod(p.Namespace, p.Name); err != nil {
+			return err
+		}
+	}
+	bound := *r.Preemptor
+	bound.NodeName, bound.NominatedNode = r.Node.Name, ""
+	c.originals[&bound] = member
+	if err := c.forget(member); err != nil {
+		return err
+	}
+	return c.AddPod(&bound)
+}
+
+// forget removes a member that the cluster has as a pending pod, and its nomination with it.
+func (c *gangClone) forget(member *Pod) error {
+	if c.Pod(member.Namespace, member.Name) == nil {
+		return nil
+	}
+	return c.RemovePod(member.Namespace, member.Name)
+}
