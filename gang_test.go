@@ -133,6 +133,12 @@ func violatingOf(
 	return pods
 }
 
+func realViolations(c *preemption.Cluster, victims []*preemption.Victim) int {
+	running := fixture.Running(victims)
+	slices.SortStableFunc(running, func(a, b *preemption.Victim) int { return preemption.CompareImportance(b, a) })
+	return c.Release().CountViolations(running, c.DisruptionBudgets())
+}
+
 func violationsAmong(victims []*preemption.Victim, violating map[*preemption.Pod]int) int {
 	n := 0
 	for _, v := range victims {
@@ -279,7 +285,7 @@ func gangLaws(t fixture.Failer, c *preemption.Cluster, g *preemption.Gang, e *pr
 		t.Fatalf("%s\nbest placement: %v, given placement: %v", world.Describe(c), best.Outcome, given.Outcome)
 	}
 	potential, rival := world.GangVictims(e, c, g), planOf(given)
-	rival.violations = violationsAmong(rival.victims, violatingOf(c, potential, preemption.BestPlacement{}))
+	rival.violations = realViolations(c, rival.victims)
 	if placed(given) && rival.better(planOf(best)) {
 		t.Fatalf("%s\ngiven placement is better: %s\nthan\n%s", world.Describe(c), given.Explain(), best.Explain())
 	}
@@ -310,7 +316,11 @@ func gangLaws(t fixture.Failer, c *preemption.Cluster, g *preemption.Gang, e *pr
 			if order := gangOrder(c, violating); !slices.IsSortedFunc(p.victims, order) {
 				t.Fatalf("victims %v are not in order", p.victims)
 			}
-			if n := violationsAmong(p.victims, violating); n != r.Violations {
+			n := violationsAmong(p.victims, violating)
+			if _, best := planner.(preemption.BestPlacement); best {
+				n = realViolations(c, p.victims)
+			}
+			if n != r.Violations {
 				t.Fatalf("%s\n%d violations, want %d", world.Describe(c), r.Violations, n)
 			}
 		case preemption.OutcomeFits:

@@ -44,8 +44,8 @@ type BudgetPolicy uint8
 
 const (
 	// BudgetsAsUpstream counts violations as kube-scheduler: over all potential
-	// victims, those included that are put back later. With [VictimsBest] it is
-	// BudgetsExact, since no pod is put back.
+	// victims, those included that are put back later. With [VictimsBest] and
+	// [BestPlacement] it is BudgetsExact.
 	BudgetsAsUpstream BudgetPolicy = iota
 	// BudgetsExact counts the violations of what is evicted, no more and no less; see
 	// [Release.CountViolations]. Who is put back first does not change.

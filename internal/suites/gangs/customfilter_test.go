@@ -61,9 +61,7 @@ func sharedGPUs(t *testing.T, nodes, seed int) (*preemption.Cluster, *preemption
 	r := rand.New(rand.NewPCG(uint64(seed), uint64(nodes)))
 	s := preemption.ClusterState{CustomGroups: seed%2 == 0}
 	guarded := map[string]string{"app": "web"}
-	if seed%3 > 0 { // kube-scheduler's count of violations differs between a pod and a gang
-		s.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "web", Selector: &preemption.Selector{MatchLabels: guarded}, Allowed: 2}}
-	}
+	s.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "web", Selector: &preemption.Selector{MatchLabels: guarded}, Allowed: 2}}
 	s.PodGroups = []*preemption.PodGroup{{Name: "atomic", DisruptionMode: preemption.DisruptAll}}
 	for i := range nodes {
 		n := &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{"share": 400, preemption.PodCount: 110}}
