@@ -33,6 +33,11 @@ func (p *Plan) term(queue int, governed, lower bool) int {
 
 func (p *Plan) needsClaim() bool { return p.Standing == InQuota && !p.AnyClaim }
 
+// lacksClaimTo reports whether an eviction needs a claim that further victims would have to earn.
+func (p *Plan) lacksClaimTo(e *Eviction) bool {
+	return p.foreign(e) && p.claim(p.term(e.Queue, p.use.Governs(e.Unit), e.Lower)).Found()
+}
+
 // claim returns no breach if some queue gives the claim of a term. Otherwise the breach says what
 // victims have to free at least to earn it.
 func (p *Plan) claim(term int) Breach {

@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -101,5 +102,22 @@ func TestPendingPodsDoNotHideAClaimFromTheExactSearch(t *testing.T) {
 		train.NodeSelector = map[string]string{"host": "b"}
 		r := askGang(t, byDefault, cluster(t, s), gang("job", 10, train), preemption.BestPlacement{})
 		want(t, "the number of victims in "+r.Explain(), len(r.Delete), 3)
+	}
+}
+
+// Ads is far over its guarantee, and the PDB of its pods allows nothing. Evicting the borrower would save one of them,
+// but the claim to it would cost eight more.
+func TestNoClaimIsEarnedIfFewerOwnPodsWillDo(t *testing.T) {
+	for _, elsewhere := range list(10, 0) {
+		s := state{Nodes: list(node("large", gpus(int64(13-elsewhere)))), Queues: list(queue("ads", justGPUs(5)), queue("lab", nil))}
+		for i := range elsewhere {
+			s.Nodes = append(s.Nodes, node(fmt.Sprint("small", i), gpus(1)))
+		}
+		s.Pods = append(onEach(s.Nodes[1:], 1, "ads", 0, gpus(1)), pods(12-elsewhere, "ads", "ads", "large", 0, gpus(1))...)
+		for _, p := range s.Pods {
+			p.Namespace, p.Labels = "apps", map[string]string{"app": "0"}
+		}
+		s.Pods, s.DisruptionBudgets = append(s.Pods, pod("borrower", "lab", "large", 0, gpus(1))), list(appPDB(0, 0))
+		wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), pod("urgent", "ads", "", 100, gpus(2))), "ads", "ads")
 	}
 }
