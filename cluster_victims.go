@@ -3,6 +3,8 @@ package preemption
 import (
 	"iter"
 	"slices"
+
+	"example.com/preemption/internal/columnar"
 )
 
 // victimsOn is [Release.Victims] for a node of the cluster. The victim of a group is the cluster's own, and
@@ -36,6 +38,22 @@ func (c *Cluster) resident(slab *victimSlab, n *Node, ref int32) *Victim {
 		return c.victimIn(c.engine.units[^ref])
 	}
 	return slab.podVictim(c.pods.at(ref).pod, n)
+}
+
+// placesOn counts how often a node meets the demands once all its pods below a priority are gone, up to most times.
+func (c *Cluster) placesOn(node int, demands []columnar.Demand, beyond []demand, below int32, most int64) int64 {
+	for _, d := range beyond {
+		most = min(most, c.nodes[node].Allocatable[d.name]/d.amount)
+	}
+	table := c.engine.table
+	for _, d := range demands {
+		free := table.Free(node, d.Dim)
+		for i := table.FirstBelow(node, below); i < len(table.Priorities(node)) && free/d.Amount < most; i++ {
+			free = saturated(free, table.Request(node, i, d.Dim))
+		}
+		most = min(most, max(free, 0)/d.Amount)
+	}
+	return most
 }
 
 // membersOf makes the cluster a [groupIndex]. It does not answer for a view that embeds the cluster,

@@ -92,8 +92,8 @@ func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
 		nodes = append(nodes, d.indices...)
 	}
 	status, err := step.whyNot(nodes)
-	if err != nil {
-		return finding{}, err
+	if err != nil { // the filters were asked only to word the reason
+		status = unschedulable(reasonNoNodeBeside)
 	}
 	text := status.Message()
 	for _, more := range []string{t.missingClaim(), reason} {

@@ -16,8 +16,10 @@ const (
 	reasonTooFewOthers   = "too few others find room"
 )
 
+const reasonNoNodeBeside = "no node takes it beside the others"
+
 // refuse says in a result that too few members could be placed, why each was not, and how sure that is.
-func (q *gangQuery) refuse(r *GangResult, p *gangPlan) error {
+func (q *gangQuery) refuse(r *GangResult, p *gangPlan) {
 	r.Nomination, r.Exact = ClearNomination, p.exact
 	for i, n := range p.nodes {
 		if n == nil {
@@ -44,66 +46,76 @@ func (q *gangQuery) refuse(r *GangResult, p *gangPlan) error {
 	default:
 		r.Reason = strings.TrimPrefix(r.Reason+"; "+reasonCutShort, "; ")
 	}
-	return q.nameFilters(r, p)
+	q.nameFilters(r, p)
 }
 
-// nameFilters adds to a refusal what the filters say about the first unplaced member of each kind. The gang's own
-// reason gets the text of the member that loses the most nodes, unless it is in kube-scheduler's words.
-func (q *gangQuery) nameFilters(r *GangResult, p *gangPlan) error {
+// nameFilters adds to a refusal what the filters say about the first unplaced member of each kind. Unless the gang's own
+// reason is in kube-scheduler's words, it gets the text of the kind that lacks room and loses the most nodes.
+func (q *gangQuery) nameFilters(r *GangResult, p *gangPlan) {
 	if p.status.Filter != "" {
-		return nil // the reason is a filter's already
+		return // the reason is a filter's already
 	}
-	var worst rejections
+	var suspects []rejections
 	for _, kind := range listByFirst(q.sorted.alike) {
-		unplaced := slices.DeleteFunc(kind, func(i int) bool { return p.nodes[i] != nil })
-		if len(unplaced) == 0 || q.ctx.Err() != nil {
+		unplaced := slices.IndexFunc(kind, func(i int) bool { return p.nodes[i] == nil })
+		if unplaced < 0 || q.ctx.Err() != nil {
 			continue
 		}
-		found, err := q.rejectionsOf(unplaced[0], p.nodes)
-		if err != nil {
-			return err
+		found := q.rejectionsOf(kind[unplaced], int64(len(kind)), p.nodes)
+		a := &r.Assignments[kind[unplaced]]
+		if a.Reason != reasonTooFewOthers && a.Reason != reasonRequiredMember {
+			suspects = append(suspects, found)
 		}
-		a := &r.Assignments[unplaced[0]]
 		a.Reason = found.appendTo(a.Reason)
-		if found.rejected > worst.rejected {
-			worst = found
-		}
 	}
-	if !strings.HasPrefix(r.Reason, ReasonNoGangVictims) {
+
+	// Some refusals give all members one reason, even a launcher that has a node to itself.
+	if len(suspects) > 1 {
+		suspects = slices.DeleteFunc(suspects, func(x rejections) bool { return x.hasRoom })
+	}
+	if len(suspects) > 0 && !strings.HasPrefix(r.Reason, ReasonNoGangVictims) {
+		worst := slices.MaxFunc(suspects, func(a, b rejections) int { return a.rejected - b.rejected })
 		r.Reason = worst.appendTo(r.Reason)
 	}
-	return nil
 }
 
 // rejections count the nodes that filters rule out for a member.
 type rejections struct {
 	nodes, rejected int
 	reasons         map[string]int
+	hasRoom         bool // the other nodes have the resources for all members of its kind
 }
 
 // rejectionsOf tests a member on every node, beside the placed members and without the pods that the gang may evict.
-// A lack of resources does not count, because that is what a refusal means if it names no filter.
-func (q *gangQuery) rejectionsOf(member int, placed []*Node) (rejections, error) {
+// A lack of resources does not count, because that is what a refusal means if it names no filter. Nor does a
+// node where a filter fails, because the refusal stands without it.
+func (q *gangQuery) rejectionsOf(member int, ofItsKind int64, placed []*Node) rejections {
 	m := q.gang.Members[member]
 	prepared, err := q.sorted.prepareBeside(m, &gangView{q.cluster, q, q.cluster.nodes, true}, placed)
 	if err != nil {
-		return rejections{}, err
+		return rejections{}
 	}
 	found := rejections{reasons: make(map[string]int)}
+	demands, beyond, _ := q.cluster.engine.demandsOf(m, nil, nil)
 	for _, d := range q.domains {
 		found.nodes += len(d.nodes)
-		for _, n := range d.nodes {
+		missing := ofItsKind
+		for i, n := range d.nodes {
 			if q.ctx.Err() != nil {
-				return rejections{}, nil // the refusal stands without the counts
+				return rejections{} // the refusal stands without the counts
 			}
 			status, err := q.rejectionOn(n, member, prepared, placed)
-			if err != nil {
-				return rejections{}, err
+			switch {
+			case err != nil:
+			case status.Fits():
+				missing -= q.cluster.placesOn(d.indices[i], demands, beyond, q.ceiling, missing)
+			default:
+				found.add(status)
 			}
-			found.add(status)
 		}
+		found.hasRoom = found.hasRoom || missing == 0
 	}
-	return found, nil
+	return found
 }
 
 // rejectionOn skips the dry run where only resources could be lacking, so most refusals read no pod.
@@ -121,7 +133,7 @@ func (q *gangQuery) rejectionOn(n *Node, member int, prepared Prepared, placed [
 }
 
 func (x *rejections) add(status Status) {
-	if status.Fits() || status.Filter == NodeResources().Name() {
+	if status.Filter == NodeResources().Name() {
 		return
 	}
 	x.rejected++

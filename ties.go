@@ -2,7 +2,6 @@ package preemption
 
 import (
 	"context"
-	"slices"
 
 	"example.com/preemption/internal/columnar"
 )
@@ -45,8 +44,9 @@ func (e *Evaluator) restrictedToSample(ctx context.Context, c *Cluster, preempto
 		return nil, err
 	}
 	var demands []columnar.Demand
+	var beyond []demand
 	if sortFilters(e.filters()).resources && !c.hasTenants() {
-		demands, _, _ = c.engine.demandsOf(preemptor, nil, nil)
+		demands, beyond, _ = c.engine.demandsOf(preemptor, nil, nil)
 	}
 
 	// kube-scheduler counts only the nodes where it finds victims. Adding up requests rules out most of the others
@@ -55,7 +55,7 @@ func (e *Evaluator) restrictedToSample(ctx context.Context, c *Cluster, preempto
 	sample := make(map[*Node]bool, count)
 	for len(sample) < count && len(left) > 0 {
 		drawn := e.Sampling.start(len(left))
-		if c.mayFree(left[drawn], demands, ceiling(preemptor.Priority, e.AnyPriority)) {
+		if c.placesOn(left[drawn], demands, beyond, ceiling(preemptor.Priority, e.AnyPriority), 1) > 0 {
 			sample[c.nodes[left[drawn]]] = true
 		}
 		left[drawn] = left[0]
@@ -104,18 +104,6 @@ func (e *Evaluator) knownPotentialNodes(c *Cluster) ([]int, bool) {
 		}
 	}
 	return potential, true
-}
-
-// mayFree reports whether a node meets the demands once all its pods below a priority are gone.
-func (c *Cluster) mayFree(node int, demands []columnar.Demand, below int32) bool {
-	table := c.engine.table
-	return !slices.ContainsFunc(demands, func(d columnar.Demand) bool {
-		free := table.Free(node, d.Dim)
-		for i := table.FirstBelow(node, below); i < len(table.Priorities(node)) && free < d.Amount; i++ {
-			free = saturated(free, table.Request(node, i, d.Dim))
-		}
-		return free < d.Amount
-	})
 }
 
 // harmsNoMore reports whether the sample's best does the workloads no more harm than the best of all nodes.
