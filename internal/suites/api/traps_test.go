@@ -224,3 +224,36 @@ func TestPDBWithoutANamespaceGetsAWarning(t *testing.T) {
 		}
 	}
 }
+
+// Each way to decide either sees the new priority, or returns an error. A raise that protects nothing is no error.
+func TestPodRaisedInPlaceIsNotEvictedForALowerOne(t *testing.T) {
+	for name, change := range map[string]func(*preemption.ClusterState){
+		"a plain pod":  func(*preemption.ClusterState) {},
+		"among queues": func(s *preemption.ClusterState) { s.Queues = []*preemption.Queue{{Name: "unused"}} },
+		"in a group": func(s *preemption.ClusterState) {
+			s.Pods[0].Group, s.PodGroups = "g", []*preemption.PodGroup{{Name: "g", DisruptionMode: preemption.DisruptAll}}
+		},
+	} {
+		for _, raised := range []int32{999, 1000, 5000} {
+			s := replicas(1)
+			change(&s)
+			c, e, urgent := fixture.NewCluster(t, s), new(preemption.Evaluator), oneCPU("urgent", 1000)
+			mustPreempt(t, e, c, urgent) // the cluster has now compiled all that it will
+			s.Pods[0].Priority = raised
+			judge := func(way string, evicts bool, err error) {
+				named := err != nil && strings.Contains(err.Error(), "web-0") && strings.Contains(err.Error(), "UpdatePod")
+				if evicts != (raised < urgent.Priority) || err != nil && !named {
+					t.Errorf("%s raised to %d, %s: evicted: %t, error: %v", name, raised, way, evicts, err)
+				}
+			}
+			for way, decide := range fixture.BothWays(e) {
+				r, err := decide(t.Context(), c, urgent)
+				judge(way, err == nil && len(r.Delete) > 0, err)
+			}
+			for _, planner := range []preemption.Planner{preemption.GivenPlacement{}, preemption.BestPlacement{}} {
+				r, err := e.PreemptGroup(t.Context(), c, &preemption.Gang{Priority: 1000, Members: []*preemption.Pod{urgent}}, planner)
+				judge(fmt.Sprintf("%T", planner), err == nil && len(r.Delete) > 0, err)
+			}
+		}
+	}
+}
