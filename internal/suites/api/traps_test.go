@@ -257,3 +257,29 @@ func TestPodRaisedInPlaceIsNotEvictedForALowerOne(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningsOfWrongNamesAndUnits(t *testing.T) {
+	type amounts = preemption.Resources
+	for name, c := range map[string]struct {
+		has, requests amounts
+		want          string
+	}{
+		"a wrong name":        {amounts{"cpu": 4000}, amounts{"CPU": 1000}, `pod /web-0: it requests "CPU", but the nodes have "cpu"`},
+		"cores":               {amounts{"cpu": 4}, amounts{"cpu": 400}, "node n0: its pods request 400m of cpu, but it has only 4m"},
+		"a healthy node":      {amounts{"cpu": 4000}, amounts{"cpu": 4000}, ""},
+		"both names exist":    {amounts{"gpu": 1, "GPU": 1}, amounts{"GPU": 1}, ""},
+		"most GPUs are lost":  {amounts{"gpu": 1}, amounts{"gpu": 16}, ""},
+		"all GPUs are lost":   {amounts{"gpu": 0}, amounts{"gpu": 800}, ""},
+		"their name has gone": {amounts{}, amounts{"gpu": 800}, ""},
+	} {
+		s := replicas(3)
+		c.has[preemption.PodCount] = 9
+		for i := range s.Nodes {
+			s.Nodes[i].Allocatable, s.Pods[i].Requests = c.has, c.requests
+		}
+		got := fixture.NewCluster(t, s).Warnings()
+		if len(got) != min(len(c.want), 1) || !strings.Contains(fmt.Sprint(got), c.want) {
+			t.Errorf("%s: the warnings are %v, want %q", name, got, c.want)
+		}
+	}
+}
