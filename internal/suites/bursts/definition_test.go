@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -364,4 +366,38 @@ func wantVictims(t *testing.T, e preemption.Evaluator, state preemption.ClusterS
 			t.Errorf("%s evicts %v, want %v", name, r.Delete, want)
 		}
 	}
+}
+
+func TestCheckResultAllowsOnlyAnEquallyCheapNode(t *testing.T) {
+	state, e := damagedService()
+	e.Victims, state.Pods[0].Priority = preemption.VictimsBest, 1
+	dearer := &preemption.Result{Outcome: preemption.OutcomePreempt, Exact: true, Node: state.Nodes[0],
+		Victims: []*preemption.Victim{preemption.NewPodVictim(state.Pods[0], state.Nodes[0])}}
+	err := preemptiontest.CheckResult(fixture.NewCluster(t, state), nil, urgent(0, 1000), dearer, preemptiontest.Settings{Evaluator: e, Most: 8})
+	if err == nil || !strings.Contains(err.Error(), "node-1 is better") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+// Examine takes over Preempt's answer if its own search on some node ends early.
+func TestSparedWorkloadIsNamedBesideASearchThatEndsEarly(t *testing.T) {
+	for seed := range uint64(20) {
+		hard, pod := world.Hard(rand.New(rand.NewPCG(seed, 13)), false)
+		state, e := damagedService()
+		for i, p := range state.Pods {
+			p.Priority, p.Requests = math.MinInt32, pod.Requests
+			maps.Copy(state.Nodes[i].Allocatable, pod.Requests)
+		}
+		state.Nodes, state.Pods = append(state.Nodes, hard.Nodes...), append(state.Pods, hard.Pods...)
+		e.Victims, e.Orders = preemption.VictimsBest, []preemption.Order{preemption.LowestPrioritySum, preemption.LatestStart}
+		x, err := e.Examine(t.Context(), fixture.NewCluster(t, state), pod)
+		check(t, err)
+		if !strings.Contains(x.DecidedBy, "sparing ReplicaSet/web") {
+			t.Errorf("seed %d: %v is chosen by %q", seed, x.Delete, x.DecidedBy)
+		}
+		if strings.Contains(x.Explain(), "ended early") {
+			return
+		}
+	}
+	t.Error("no search has ended early")
 }

@@ -133,3 +133,18 @@ func (x *turns) startReplacements() {
 		x.must(x.cluster.SetBudget(&now))
 	}
 }
+
+// After one turn ads would be within its guarantee. The stay rule would then stop the preemptor, because it could get
+// within the guarantee only by evicting the pod that Eligible spares.
+func TestNoTurnCountsOnAPodThatEligibleSpares(t *testing.T) {
+	s := state{Nodes: list(node("large", gpus(4)), node("small", gpus(1))), Queues: list(queue("ads", justGPUs(4)))}
+	s.Pods, s.DisruptionBudgets = pods(4, "web", "ads", "large", 0, gpus(1)), list(appPDB(0, 1))
+	for _, p := range s.Pods {
+		p.Namespace, p.Labels = "apps", map[string]string{"app": "0"}
+	}
+	s.Pods = append(s.Pods, pod("spared", "ads", "small", 0, gpus(1)))
+	e := preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool { return v.Pods[0].Name != "spared" }}
+	c := cluster(t, s)
+	turn, _ := c.InTurn(askPod(t, e, c, pod("urgent", "ads", "", 100, gpus(4))), nil)
+	want(t, "the pods of the first turn", len(turn.Delete), 4)
+}

@@ -21,7 +21,14 @@ func TestBestPlacementIsNoWorseThanPreemptForEachMember(t *testing.T) {
 				Filters: append(preemption.DefaultFilters(), preemption.PodsFilter("OneGPU", false, fitsOneGPU)),
 				Budgets: []preemption.BudgetPolicy{preemption.BudgetsAsUpstream, preemption.BudgetsExact, preemption.BudgetsRespected}[seed%3],
 			}
-			r, err := e.PreemptGroup(fixture.Strict(t), c, g, preemption.BestPlacement{})
+			if seed%4 == 2 {
+				e.Accept = sparingOddNodes
+			}
+			asked := g
+			if seed%4 == 1 {
+				asked = withHumbleMembers(g)
+			}
+			r, err := e.PreemptGroup(fixture.Strict(t), c, asked, preemption.BestPlacement{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -30,6 +37,46 @@ func TestBestPlacementIsNoWorseThanPreemptForEachMember(t *testing.T) {
 				t.Errorf("%d nodes, seed %d: the plan ranks %v, and the simple method's %v", nodes, seed, got, simple)
 			}
 		}
+	}
+}
+
+func sparingOddNodes(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) preemption.Status {
+	odd := func(n *preemption.Node) bool { return n.Name[len(n.Name)-1]%2 == 1 }
+	if slices.ContainsFunc(victims, func(v *preemption.Victim) bool { return slices.ContainsFunc(v.Nodes, odd) }) {
+		return preemption.Status{Code: preemption.Unschedulable}
+	}
+	return preemption.Status{}
+}
+
+// withHumbleMembers lowers the members' own priority. The gang's priority still says whom they may evict.
+func withHumbleMembers(g *preemption.Gang) *preemption.Gang {
+	humble := *g
+	humble.Members = nil
+	for _, m := range g.Members {
+		m = m.Clone()
+		m.Priority = 0
+		humble.Members = append(humble.Members, m)
+	}
+	return &humble
+}
+
+// A filter may expect that a pod with a NodeName has its devices already.
+func TestFilterSeesThePlacedMembersThemselves(t *testing.T) {
+	c, g := sharedGPUs(t, 6, 0)
+	seen := 0
+	watching := func(pod *preemption.Pod, n *preemption.Node, others []*preemption.Pod) preemption.Status {
+		for _, p := range others {
+			if slices.Contains(g.Members, p) {
+				seen++
+			} else if p.Object == nil {
+				t.Fatalf("the filter is shown a copy of %s on %q", p, p.NodeName)
+			}
+		}
+		return fitsOneGPU(pod, n, others)
+	}
+	e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), preemption.PodsFilter("OneGPU", false, watching))}
+	if _, err := e.PreemptGroup(t.Context(), c, g, preemption.BestPlacement{}); err != nil || seen == 0 {
+		t.Errorf("the filter has seen %d members, and the error is %v", seen, err)
 	}
 }
 
