@@ -44,6 +44,7 @@ type selection struct {
 	node       *preemption.Node
 	victims    []*preemption.Victim
 	violations int
+	policy     preemption.BudgetPolicy
 }
 
 // potentialVictims returns all that the preemptor may evict on the node, the most important first.
@@ -69,6 +70,7 @@ func checkSelections(t *testing.T, check func(*rapid.T, selection), policies ...
 	rapid.Check(t, func(t *rapid.T) {
 		cases++
 		s, policy := selection{Case: drawCase(t)}, draw.Pick(t, "policy", policies...)
+		s.policy = policy
 		if draw.OneIn(t, 4, "Eligible") {
 			s.eligible = func(_ *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
 				return v.Pods[0].Labels["tier"] != "y" && n.Name != "n1"

@@ -75,8 +75,8 @@ func TestRecordedCases(t *testing.T) {
 		})
 	}
 	t.Logf("%d solvable, %d found, %d with the fewest moves", solvable, found, fewest)
-	if solvable != 372 || found < 350 || fewest < 338 {
-		t.Error("want 372 solvable, at least 350 found, and at least 338 with the fewest moves")
+	if solvable != 372 || found < 356 || fewest < 351 {
+		t.Error("want 372 solvable, at least 356 found, and at least 351 with the fewest moves")
 	}
 }
 

@@ -116,6 +116,11 @@ func (r *rollout) ask(p *preemption.Pod, onlyFits bool) {
 }
 
 func (r *rollout) askAboutJob(onlyFits bool) {
+	byDefault, err := r.evaluator.PreemptGroup(r.Context(), r.cluster, r.members, nil)
+	must(r, err)
+	if !onlyFits {
+		r.expectHarmless("the job, by the default planner,", byDefault.Outcome, byDefault.ClearNominations)
+	}
 	result, err := r.evaluator.PreemptGroup(r.Context(), r.cluster, r.members, preemption.BestPlacement{})
 	must(r, err)
 	elsewhere := func(a preemption.Assignment) bool { return a.Node.Name != r.to[a.Pod.Name] }

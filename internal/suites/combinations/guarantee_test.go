@@ -66,7 +66,7 @@ func TestWholeGuaranteesAreSeldomMissed(t *testing.T) {
 			}
 		}
 		t.Logf("%T misses %d plans in %d clusters", planner, missed, clusters)
-		if most := clusters / 10 >> i; missed > most {
+		if most := min(clusters/10>>i, list(11, 5)[i]); missed > most {
 			t.Errorf("%T: want at most %d", planner, most)
 		}
 	}

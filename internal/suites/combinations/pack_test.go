@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -134,6 +135,7 @@ func TestPackChangesNoOutcome(t *testing.T) {
 		p := w.Preemptor(nil)
 		plain, err := e.Examine(t.Context(), c, p)
 		if err != nil {
+			want(t, fmt.Sprint("seed ", seed, " explains ", err), world.Explains(err, c, p), true)
 			continue
 		}
 		e.Pack = world.Pick(w, preemption.CPU, preemption.PodCount, "gpu", "absent")

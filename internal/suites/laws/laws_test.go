@@ -199,16 +199,17 @@ func (x *trial) loses(got, known answer) bool {
 	return false
 }
 
-// Law 1: a fresh decision passes preemptiontest and commits. Unless it is kube-scheduler's answer or an
-// extender's, the preemptor fits once its victims are gone.
+// Law 1: a fresh decision passes preemptiontest and commits. The preemptor fits once its victims are gone,
+// except by an extender's word, or where kube-scheduler miscounts terminating victims in a spread.
 func TestDecisionsAreLegal(t *testing.T) {
 	forClusters(t, func(x *trial) {
 		if r := x.preempt(x.cluster); r != nil {
 			x.seen["pod "+r.Outcome.String()]++
 			x.must(preemptiontest.CheckResult(x.cluster, x.State.DisruptionBudgets, x.Pod, r, x.settings()))
 			x.must(x.cluster.Clone().Commit(r))
-			ours := x.hasTenants() || x.Evaluator.Victims == preemption.VictimsBest
-			if r.Outcome == preemption.OutcomePreempt && ours && !x.trusts() && !x.fitsLater(r) {
+			upstream := !x.hasTenants() && x.Evaluator.Victims != preemption.VictimsBest
+			quirk := upstream && x.Pod.Constraints != nil && len(x.Pod.Constraints.TopologySpread) > 0 && len(r.Terminating) > 0
+			if r.Outcome == preemption.OutcomePreempt && !quirk && !x.trusts() && !x.fitsLater(r) {
 				x.Errorf("the pod does not fit after %s", world.Decision(r, nil))
 			}
 		}
@@ -299,7 +300,8 @@ func TestPodFindsWhatAGangOfOneDoes(t *testing.T) {
 	}, "plan")
 }
 
-// Law 4: no plan is called exact where another planner has a legal one that is better.
+// Law 4: no plan is called exact where another planner has a legal one that is better, and BestPlacement is
+// never worse than GivenPlacement.
 func TestExactIsUnbeaten(t *testing.T) {
 	forClusters(t, func(x *trial) {
 		for _, g := range []*preemption.Gang{x.Gang, gangOfOne(x.Pod)} {
@@ -309,6 +311,11 @@ func TestExactIsUnbeaten(t *testing.T) {
 				results = append(results, r)
 				if ok, _ := x.checkGang(r, planner); ok && hasPlan(r.Outcome) {
 					legal = append(legal, r)
+				}
+			}
+			for i := 0; i < len(results); i += 2 {
+				if given, best := results[i], results[i+1]; slices.Contains(legal, given) && slices.Compare(x.cost(given), x.cost(best)) < 0 {
+					x.Errorf("BestPlacement:\n%s\nGivenPlacement is better:\n%s", best.Explain(), given.Explain())
 				}
 			}
 			for _, r := range slices.DeleteFunc(results, func(r *preemption.GangResult) bool { return !r.Exact }) {
@@ -332,14 +339,14 @@ func (x *trial) cost(r *preemption.GangResult) []int64 {
 	}
 	top, start, cost, running := int64(math.MinInt64), int64(math.MaxInt64), new(big.Int), fixture.Running(r.Victims)
 	for _, p := range r.Delete {
-		top, sum = max(top, int64(p.Priority)), sum+int64(p.Priority)-math.MinInt32
+		top, sum = max(top, x.runsAt(p)), sum+x.runsAt(p)-math.MinInt32
 		cost.Add(cost, big.NewInt(p.Cost))
 		if x.isLastResort(p, r.Gang) {
 			lastResort = 1
 		}
 	}
 	for _, p := range r.Delete {
-		if int64(p.Priority) == top && !p.Start.IsZero() {
+		if x.runsAt(p) == top && !p.Start.IsZero() {
 			start = min(start, p.Start.UnixNano())
 		}
 	}
@@ -358,6 +365,16 @@ func (x *trial) cost(r *preemption.GangResult) []int64 {
 	high, low := new(big.Int).DivMod(cost, big.NewInt(1<<62), new(big.Int))
 	return []int64{-placed, violations, lastResort, top, ended, high.Int64(), low.Int64(), sum,
 		int64(len(r.Delete)), -start, int64(len(r.Terminating))}
+}
+
+// runsAt returns a pod's priority, which its group may raise with custom groups or tenants.
+func (x *trial) runsAt(p *preemption.Pod) int64 {
+	for _, g := range x.State.PodGroups {
+		if g.Namespace == p.Namespace && g.Name == p.Group && g.Priority != 0 && (x.State.CustomGroups || x.hasTenants()) {
+			return int64(max(p.Priority, g.Priority))
+		}
+	}
+	return int64(p.Priority)
 }
 
 const critical = 2_000_000_000

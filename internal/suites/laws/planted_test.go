@@ -206,6 +206,9 @@ func TestPlantedPlansAreFound(t *testing.T) {
 			}
 			missed++
 			t.Logf("seed %d %v, %T: %d of %d members. %s", seed, p.features, planner, placed, p.planted, r.Reason)
+			if !slices.Contains(p.features, "tight") {
+				t.Errorf("seed %d: the plan is missed although the guarantees have slack", seed)
+			}
 			if r.Exact || placed == 0 && !r.CutShort {
 				t.Errorf("seed %d: the answer does not admit that it may have missed a plan", seed)
 			}

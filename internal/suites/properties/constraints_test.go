@@ -6,11 +6,10 @@ import (
 	"slices"
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/replay"
 	"example.com/preemption/preemptiontest"
+	"pgregory.net/rapid"
 )
 
 // constrainedWorld draws small clusters in which affinity and spread decide.
@@ -354,7 +353,9 @@ func TestConstraintsInDecisions(t *testing.T) {
 func TestConstraintsInGangs(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		w := newConstrainedWorld(t, true)
+		// Only kube-scheduler's method has the quirks of its filters.
+		best := rapid.Bool().Draw(t, "best")
+		w := newConstrainedWorld(t, !best)
 		g := &preemption.Gang{Namespace: "a", Name: "gang", Priority: 5}
 		first := w.preemptor()
 		for i := range oneOf(w, 2, 3) {
@@ -367,12 +368,15 @@ func TestConstraintsInGangs(t *testing.T) {
 			m.Namespace, m.Name, m.UID = "a", fmt.Sprint("m", i), fmt.Sprint("m", i)
 			g.Members = append(g.Members, m)
 		}
-		planner := oneOf[preemption.Planner](w, preemption.GivenPlacement{}, preemption.BestPlacement{})
+		var planner preemption.Planner = preemption.GivenPlacement{}
+		if best {
+			planner = preemption.BestPlacement{}
+		}
 		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), w.Cluster, g, planner)
 		if w.must(err); r.Outcome != preemption.OutcomePreempt && r.Outcome != preemption.OutcomeFits {
 			return
 		}
-		for _, v := range r.Delete {
+		for _, v := range slices.Concat(r.Delete, r.Terminating) {
 			w.must(w.RemovePod(v.Namespace, v.Name))
 		}
 		for _, a := range r.Assignments {

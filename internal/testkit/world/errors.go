@@ -12,8 +12,8 @@ func Explains(err error, c *preemption.Cluster, preemptor *preemption.Pod) bool 
 	switch {
 	case errors.Is(err, preemption.ErrNoNodes):
 		return len(c.Nodes()) == 0
-	case errors.Is(err, preemption.ErrNoVictim): // a drawn hook has refused a node that has room
-		return true
+	case errors.Is(err, preemption.ErrNoVictim): // a drawn hook has refused a node that has room, which is an error up to 1.37
+		return c.Release().Before(preemption.Release138)
 	}
 	// Updates may have bound the preemptor, or made it invalid, as by removing its queue.
 	if known := c.Pod(preemptor.Namespace, preemptor.Name); known != nil {
