@@ -99,6 +99,18 @@ func (c *Cluster) Release() Release { return c.release }
 // groupRelease returns the release whose rules groups and gangs follow.
 func (c *Cluster) groupRelease() Release { return c.release.forGroups(c.groups) }
 
+func (c *Cluster) mode() mode {
+	switch {
+	case len(c.queues.list) > 0 || c.elasticGroups > 0 && c.groupRelease().rules().groupsAreAtomic:
+		return modeTenants
+	case c.groups != nil && c.groups.custom:
+		return modeCustomGroups
+	}
+	return modeKubeScheduler
+}
+
+func (c *Cluster) follows(rule modeRule) bool { return c.mode().follows(rule) }
+
 // Nodes returns the nodes in order. The slice must not be modified and is valid
 // until the next update.
 func (c *Cluster) Nodes() []*Node { return c.nodes }

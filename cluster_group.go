@@ -157,14 +157,14 @@ func (c *Cluster) groupsWithPods(namespace string) []objectKey {
 // followTenants sorts the pods of all groups again when the cluster has got its first tenant or lost its
 // last. That decides whether groups raise their pods, and whether they keep their terminating ones.
 func (c *Cluster) followTenants() {
-	tenants := c.hasTenants()
-	if tenants == c.groups.tenants {
+	now := c.mode()
+	if now == c.groups.mode {
 		return
 	}
 	keys := slices.SortedFunc(maps.Keys(c.inGroup), func(a, b objectKey) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
 	})
-	c.regroup(keys, func() { c.groups.raises, c.groups.tenants = c.beyondUpstream(), tenants })
+	c.regroup(keys, func() { c.groups.mode = now })
 }
 
 // raisesAnyPod reports whether some bound pod counts at its group's priority instead of its own.

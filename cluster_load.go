@@ -42,7 +42,7 @@ func NewCluster(state ClusterState) (*Cluster, error) {
 		return nil, errors.Join(append(l.errs, err)...) // the pods' queues cannot be checked
 	}
 	l.countQueues(slices.Clone(state.Queues), tree)
-	l.groups.raises, l.groups.tenants = l.beyondUpstream(), l.hasTenants()
+	l.groups.mode = l.mode()
 	l.requested = requestColumns{pods: len(state.Pods), byName: make(map[string]int)}
 	l.priorities, l.starts = make([]int32, len(state.Pods)), make([]int64, len(state.Pods))
 	l.enterPods(state.Pods)

@@ -44,7 +44,7 @@ func (c *gangChain) preemptForEach() (finding, error) {
 func (q *gangQuery) preemptOn(clone *gangClone, member *Pod) (*Result, error) {
 	alone := *member
 	alone.Group, alone.PreemptionPolicy = "", PreemptLowerPriority
-	if q.cluster.beyondUpstream() {
+	if q.cluster.follows(groupsRaisePriority) {
 		alone.Priority = q.gang.Priority // against nominees too
 	}
 	var failure error

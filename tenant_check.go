@@ -32,7 +32,7 @@ func (t *tenancy) check(search string, members []*Pod, nodes []*Node, victims []
 
 // checkRulesAndPDBs checks victims against the rules between tenants and the PDBs that are respected.
 func (t *tenancy) checkRulesAndPDBs(victims []*Victim) Status {
-	if t.cluster.hasTenants() {
+	if t.cluster.follows(quotasChooseVictims) {
 		evictions, ok := t.evictionsFor(victims)
 		if !ok {
 			return unschedulable("Priority rule: a victim may not be evicted, or not without its group")

@@ -45,7 +45,7 @@ func (e *Evaluator) restrictedToSample(ctx context.Context, c *Cluster, preempto
 	}
 	var demands []columnar.Demand
 	var beyond []demand
-	if sortFilters(e.filters()).resources && !c.hasTenants() {
+	if sortFilters(e.filters()).resources && !c.follows(quotasChooseVictims) {
 		demands, beyond, _ = c.engine.demandsOf(preemptor, nil, nil)
 	}
 
