@@ -143,7 +143,9 @@ func TestNoTurnCountsOnAPodThatEligibleSpares(t *testing.T) {
 		p.Namespace, p.Labels = "apps", map[string]string{"app": "0"}
 	}
 	s.Pods = append(s.Pods, pod("spared", "ads", "small", 0, gpus(1)))
-	e := preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool { return v.Pods[0].Name != "spared" }}
+	e := preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return v.Pods[0].Name != "spared"
+	}}
 	c := cluster(t, s)
 	turn, _ := c.InTurn(askPod(t, e, c, pod("urgent", "ads", "", 100, gpus(4))), nil)
 	want(t, "the pods of the first turn", len(turn.Delete), 4)

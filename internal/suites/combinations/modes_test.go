@@ -1,0 +1,186 @@
+package combinations
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.com/preemption"
+)
+
+// inMode asks questions of clusters in one mode.
+type inMode struct {
+	*testing.T
+	switchOn func(*state)
+}
+
+var modes = []func(*state){
+	func(*state) {},
+	func(s *state) { s.CustomGroups = true },
+	func(s *state) { s.Queues = append(s.Queues, queue("unused", nil)) },
+}
+
+func (m inMode) cluster(s state) *preemption.Cluster {
+	m.switchOn(&s)
+	return cluster(m.T, s)
+}
+
+// decision asks about a pod of priority 50.
+func (m inMode) decision(e preemption.Evaluator, s state, gpuCount int64) *preemption.Result {
+	return askPod(m.T, e, m.cluster(s), pod("urgent", "", "", 50, gpus(gpuCount)))
+}
+
+func (m inMode) victims(e preemption.Evaluator, s state, gpuCount int64) string {
+	return listed(m.decision(e, s, gpuCount).Delete)
+}
+
+func (m inMode) plan(s state, g *preemption.Gang) *preemption.GangResult {
+	return askGang(m.T, byDefault, m.cluster(s), g, nil)
+}
+
+func listed(all []*preemption.Pod) string { return strings.Join(names(all), " ") }
+
+func whole(name, on string, priority int32) *preemption.Pod {
+	return pod(name, "", on, priority, gpus(8))
+}
+
+func wholeNominee(name, to string, priority int32) *preemption.Pod {
+	p := whole(name, "", priority)
+	p.NominatedNode = to
+	return p
+}
+
+func groupedAt(own, ofGroup int32) state {
+	g := group("job", 0)
+	g.Priority = ofGroup
+	return state{Nodes: machines("a"), PodGroups: list(g), Pods: inGroup("job", whole("member", "a", own))}
+}
+
+// halves has two pods on one node. The one of the lower priority is the more costly.
+func halves() state {
+	s := state{Nodes: machines("a"), Pods: list(pod("low", "", "a", 1, gpus(4)), pod("high", "", "a", 2, gpus(4)))}
+	s.Pods[0].Cost = 9
+	return s
+}
+
+// modeRows has a case for each row of the table in docs/concepts.md, with the answers of the three modes.
+var modeRows = []struct {
+	question string
+	answers  [3]string
+	ask      func(inMode) string
+}{
+	{"What switches it on?", [3]string{"member/", "/", "/"}, func(m inMode) string {
+		plain, elastic := groupedAt(0, 100), groupedAt(0, 100)
+		elastic.PodGroups = append(elastic.PodGroups, group("unused", 1))
+		return m.victims(byDefault, plain, 8) + "/" + m.victims(byDefault, elastic, 8)
+	}},
+	{"Which release do groups", [3]string{"low", "high low", "low"}, func(m inMode) string {
+		s := halves()
+		s.Release, s.PodGroups, s.Pods = preemption.Release134, list(group("job", 0)), inGroup("job", s.Pods...)
+		return m.victims(byDefault, s, 4)
+	}},
+	{"Which priority protects", [3]string{"member", "", ""}, func(m inMode) string {
+		return m.victims(byDefault, groupedAt(0, 100), 8)
+	}},
+	{"And where groups follow 1.37?", [3]string{"member/member", "/", "member/"}, func(m inMode) string {
+		high, critical := groupedAt(100, 1), groupedAt(2_000_000_000, 1)
+		high.Release, critical.Release = preemption.Release137, preemption.Release137
+		return m.victims(byDefault, high, 8) + "/" + m.victims(byDefault, critical, 8)
+	}},
+	{"May a preemptor evict its own", [3]string{"member", "", ""}, func(m inMode) string {
+		return listed(askPod(m.T, byDefault, m.cluster(groupedAt(0, 0)), inGroup("job", whole("late", "", 50))[0]).Delete)
+	}},
+	{"Where does a pod go", [3]string{"a", "b", "b"}, func(m inMode) string {
+		return m.decision(byDefault, state{Nodes: machines("a", "b"), Pods: list(wholeNominee("low", "a", 1))}, 8).Node.Name
+	}},
+	{"Does a nominee that", [3]string{"", "", "low"}, func(m inMode) string {
+		return listed(m.decision(byDefault, state{Nodes: machines("a"), Pods: list(wholeNominee("low", "a", 1))}, 8).ClearNominations)
+	}},
+	{"Does the default planner search", [3]string{"notebook", "", ""}, func(m inMode) string {
+		s := state{Nodes: machines("a", "b"), Pods: list(pod("notebook", "", "b", 0, size(1, 1)))}
+		return listed(m.plan(s, gang("job", 50, pod("launcher", "", "", 50, size(1, 1)), whole("worker", "", 50))).Delete)
+	}},
+	{"Does it give the free nodes", [3]string{"0 ready", "1 ready", "1 ready"}, func(m inMode) string {
+		job := gang("job", 50, wholeNominee("head", "a", 50), whole("worker", "", 50))
+		job.MinCount, job.Required = 1, 1
+		return fmt.Sprint(len(m.plan(state{Nodes: machines("a", "b"), Pods: list(whole("batch", "a", 0))}, job).Ready), " ready")
+	}},
+	{"Does a gang go on waiting", [3]string{"waiting", "preempt", "preempt"}, func(m inMode) string {
+		s := state{Nodes: machines("a", "b"), Pods: list(evicted(whole("old", "a", 0)), whole("batch", "b", 0))}
+		s.Nodes[0].Unschedulable = true
+		return m.plan(s, gang("job", 50, wholeNominee("worker", "a", 50))).Outcome.String()
+	}},
+	{"Does a member that", [3]string{"", "second", "second"}, func(m inMode) string {
+		job := gang("job", 50, whole("first", "", 50), wholeNominee("second", "b", 50))
+		job.MinCount = 1
+		s := state{Nodes: machines("a", "b"), Pods: list(whole("batch", "a", 0), whole("db", "b", 99), job.Members[1])}
+		return listed(m.plan(s, job).ClearNominations)
+	}},
+	{"Who may be evicted?", [3]string{"", "", "borrower"}, func(m inMode) string {
+		s, urgent := state{Nodes: machines("a"), Pods: list(whole("borrower", "a", 99))}, whole("urgent", "", 50)
+		m.switchOn(&s)
+		for _, q := range s.Queues {
+			q.Guarantee, urgent.Queue = gpus(8), q.Name
+		}
+		return listed(askPod(m.T, byDefault, cluster(m.T, s), urgent).Delete)
+	}},
+	{"What does a terminating pod cost", [3]string{"b", "b", "a"}, func(m inMode) string {
+		s := state{Nodes: machines("a", "b"), Pods: list(evicted(whole("leaving", "a", 2)), whole("batch", "b", 1))}
+		return m.decision(byDefault, s, 8).Node.Name
+	}},
+	{"Who counts against a PDB", [3]string{"high", "high", "low"}, func(m inMode) string {
+		s := halves()
+		s.DisruptionBudgets = list(appPDB(0, 1))
+		for _, p := range s.Pods {
+			p.Namespace, p.Labels = "apps", map[string]string{"app": "0"}
+		}
+		return m.victims(byDefault, s, 4)
+	}},
+	{"What does `LowestCost` choose", [3]string{"low", "low", "high"}, func(m inMode) string {
+		return m.victims(preemption.Evaluator{Orders: slices.Insert(preemption.DefaultOrders(), 1, preemption.LowestCost)}, halves(), 4)
+	}},
+	{"What if `Accept` rejects", [3]string{"", "", "high"}, func(m inMode) string {
+		notLow := func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) preemption.Status {
+			if victims[len(victims)-1].Pods[0].Name == "low" {
+				return preemption.Status{Code: preemption.Unschedulable}
+			}
+			return preemption.Status{}
+		}
+		return m.victims(preemption.Evaluator{Accept: notLow}, halves(), 4)
+	}},
+	{"Can `RecentVictims` change", [3]string{"api", "api", "web"}, func(m inMode) string {
+		s := state{Nodes: machines("a", "b"), Pods: list(whole("web", "a", 0), whole("api", "b", 0))}
+		earlier := s.Pods[0].Clone()
+		earlier.UID = "earlier"
+		return m.victims(preemption.Evaluator{RecentVictims: list(earlier)}, s, 8)
+	}},
+	{"Does `Cluster.NodeCase` work?", [3]string{"true", "true", "false"}, func(m inMode) string {
+		s := halves()
+		_, err := m.cluster(s).NodeCase(whole("urgent", "", 50), s.Nodes[0], nil)
+		return fmt.Sprint(err == nil)
+	}},
+}
+
+func TestTableOfModes(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/concepts.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(page), "| Tenants |\n|---|---|---|---|\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	lines := strings.Split(table, "\n")
+	if len(lines) != len(modeRows) {
+		t.Fatalf("the table has %d rows, and this test has %d cases", len(lines), len(modeRows))
+	}
+	for i, row := range modeRows {
+		var got [3]string
+		for k, switchOn := range modes {
+			got[k] = row.ask(inMode{t, switchOn})
+		}
+		if got != row.answers || !strings.HasPrefix(lines[i], "| "+row.question) {
+			t.Errorf("%s\n%s: got %q, want %q", lines[i], row.question, got, row.answers)
+		}
+	}
+}
