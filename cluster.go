@@ -23,9 +23,9 @@ type ClusterState struct {
 	Namespaces []*Namespace
 	// Queues are the tenants, in any order. With none, priority alone decides who may be evicted.
 	Queues []*Queue
-	// CustomGroups says that the pod groups are the caller's, not the API server's. Atomic and
-	// elastic victims and [Evaluator.PreemptGroup] then follow the newest rules in any release,
-	// while filters and PDBs still follow Release.
+	// CustomGroups is for pod groups that are the caller's, not the API server's. Groups and gangs then
+	// follow the newest release, while filters and PDBs still follow Release. It also switches on the
+	// second of the package's three modes, which changes decisions for single pods too.
 	CustomGroups bool
 }
 

@@ -13,7 +13,7 @@ func scheduleAll(ctx context.Context, cluster *preemption.Cluster, pending ...*p
 	bind := func(p *preemption.Pod) { fmt.Println("bind", p, "to", p.NodeName) }
 	evict := func(pods []*preemption.Pod) { fmt.Println("evict", pods) }
 
-	var evaluator preemption.Evaluator // the zero value follows kube-scheduler
+	evaluator := preemption.Evaluator{SpareLastReplicas: true} // the zero value follows kube-scheduler
 	for _, pod := range pending {
 		if cluster.Pod(pod.Namespace, pod.Name) == nil { // a new pod
 			if err := cluster.AddPod(pod); err != nil {
@@ -39,6 +39,7 @@ func scheduleAll(ctx context.Context, cluster *preemption.Cluster, pending ...*p
 			bind(bound)
 		case preemption.OutcomePreempt:
 			evict(result.Delete) // and call cluster.RemovePod when a victim is gone
+			evaluator.RecentVictims = append(evaluator.RecentVictims, result.Delete...) // drop old ones
 		}
 	}
 	return nil

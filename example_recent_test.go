@@ -10,7 +10,7 @@ import (
 )
 
 // Three urgent pods arrive at seven full nodes. The three replicas of web are the youngest pods, so they would
-// all be evicted. With RecentVictims, web keeps two of them.
+// all be evicted. With SpareLastReplicas web keeps one of them, and with RecentVictims it keeps two.
 func ExampleEvaluator_recentVictims() {
 	oneCPU := preemption.Resources{preemption.CPU: 1000}
 	var state preemption.ClusterState
@@ -29,7 +29,7 @@ func ExampleEvaluator_recentVictims() {
 		log.Fatal(err)
 	}
 
-	var evaluator preemption.Evaluator
+	evaluator := preemption.Evaluator{SpareLastReplicas: true}
 	for i := range 3 {
 		urgent := &preemption.Pod{Name: fmt.Sprint("urgent-", i), Priority: 100, Requests: oneCPU}
 		decision, err := evaluator.Examine(context.Background(), cluster, urgent)

@@ -13,11 +13,7 @@ import (
 //
 // Like kube-scheduler's plugin it does not count terminating pods, nor before 1.38 any pod for an
 // empty selector, and yet subtracts them when a dry run removes them. So a terminating pod can be
-// chosen as a victim although that changes nothing. [VictimsBest], [BestPlacement] and decisions
-// with tenants do not share that quirk.
-//
-// The emptiest domain is always exact. Upstream tracks only the lowest two, so its answer depends
-// on map order when a victim group spans domains.
+// chosen as a victim although that changes nothing. Only the reprieve has that quirk.
 func PodTopologySpread() Filter { return podTopologySpread{} }
 
 type podTopologySpread struct{}

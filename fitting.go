@@ -9,8 +9,7 @@ import (
 
 // Fitting yields the nodes that take the pod as it is, beside the pods nominated
 // to them: the one that it is nominated to first, if that is among them, then the
-// others in order. With [Evaluator.Pack], tenants or custom groups, the nodes on which the pod
-// displaces a nominee come last, and with Pack the fullest come first. Preempt fits on the first.
+// others in order. [Evaluator.Pack] and the mode can change that order. Preempt fits on the first.
 // A scheduler can score them; see [Cluster.Displaces].
 //
 // It yields none for a pod that would take a queue over its limit. Nominees that yield to the pod

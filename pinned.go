@@ -49,9 +49,6 @@ func onlyValue(requirements []Requirement, key string) string {
 // At equal priority, a victim with a [Pod.Pinned] pod is more important than one without. In all else
 // it is [CompareImportance]. It decides only between the victims of one node, in the reprieve and in a
 // gang's plan. Add [FewestPinned] to the orders too, for the choice between nodes and for [VictimsBest].
-//
-// It is a preference: a pinned pod is still evicted if nothing else helps. kube-scheduler has no
-// such rule.
 func CompareSparingPinned(a, b *Victim) int {
 	if a.Priority == b.Priority {
 		if c := cmp.Compare(min(countPinned(a.Pods...), 1), min(countPinned(b.Pods...), 1)); c != 0 {

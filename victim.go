@@ -140,7 +140,7 @@ func Victims(node *Node, view View, groups *Groups) []*Victim {
 // Victims returns the pods on a node as victims, whatever their priority. Most pods are a victim by
 // themselves. A pod below a group with [DisruptAll] is one victim with all pods of the highest such group,
 // also those on other nodes, and that victim has the highest of their priorities. The victims come in the
-// order of their first pod on the node. In a cluster with tenants, a terminating pod is a victim by itself.
+// order of their first pod on the node.
 //
 // Pass the view's groups, such as [Cluster.Groups]. With nil every pod is a victim by itself, so an
 // eviction could split an atomic group.
