@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"cmp"
 	"slices"
 
 	fwk "k8s.io/kube-scheduler/framework"
@@ -54,13 +53,12 @@ func (a *attempt) stay(e preemption.Evaluator, preemptor *preemption.Pod) (*pree
 }
 
 // ownNode returns the node on which the pod waits or has evicted somebody, or "".
-func (a *attempt) ownNode() (node string) {
-	t := a.turn
-	if a.guard == nil && t.round.madeProgress() { // under a policy the pod resumes, and draws no sample
-		node = t.round.node
+func (a *attempt) ownNode() string {
+	switch t := a.turn; {
+	case a.guard == nil && t.round.madeProgress(): // under a policy the pod resumes, and draws no sample
+		return t.round.node
+	case t.phase == phaseEvicting, t.phase == phaseBackingOff: // its nomination is that of a round that has failed
+		return ""
 	}
-	if t.phase == phaseEvicting || t.phase == phaseBackingOff { // its nomination is that of a round that has failed
-		return node
-	}
-	return cmp.Or(t.nominatedNode(a.decision.Pod), node)
+	return a.turn.nominatedNode(a.decision.Pod)
 }

@@ -183,6 +183,16 @@ func TestPodThatHasEvictedDrawsNoOtherNode(t *testing.T) {
 	}
 }
 
+// The pod is tried again before the informers show its eviction, or its new nomination.
+func TestOutdatedNominationDrawsNoOtherNode(t *testing.T) {
+	s := tied(t, Args{})
+	b := newPolicyBench(t, s)
+	first, _ := b.schedule(urgent("a"))
+	if again, _ := b.schedule(nominatedTo(s.nodes[299].Name, urgent("a"))); again != first {
+		t.Errorf("the pod evicts on %s, and then on %s", first, again)
+	}
+}
+
 // Admission guards the eight youngest pods. Three denials for each would take 24 seconds.
 func TestDeniedPodDrawsAgainAfterASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
