@@ -33,6 +33,7 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	if err != nil {
 		return nil, err
 	}
+	m.Observe = func(d simulate.Decision) error { return noteSpared(ctx, s, d) }
 	r, err := m.Run(ctx)
 	if err != nil {
 		return nil, err

@@ -29,6 +29,7 @@ var page = template.Must(template.New("page").Parse(source))
 // content is what the page shows.
 type content struct {
 	Title, Subject, Verdict string
+	Spares                  bool
 	WhatIf                  string
 	State                   string
 	Victims                 []victim
@@ -89,6 +90,7 @@ func contentOf(ctx context.Context, s *situation.Situation, r *explain.Report) *
 		Verdict: strings.TrimSuffix(text.Verdict(r)+" Cause: "+r.Cause, " Cause: "),
 		State:   e.State,
 		Decides: e.DecidedBy,
+		Spares:  r.Spares,
 		Message: text.Event(r),
 		Rules:   e.KubernetesVersion,
 		When:    s.Now.UTC().Format("2 January 2006, 15:04 MST"),

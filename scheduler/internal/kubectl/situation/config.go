@@ -145,7 +145,7 @@ func configOf(all *config.KubeSchedulerConfiguration, profile *config.KubeSchedu
 // departs reports whether a policy can choose other victims than kube-scheduler.
 func departs(p decide.Policy) bool {
 	return p.Budgets != preemption.BudgetsAsUpstream || p.Victims != preemption.VictimsReprieve ||
-		p.MinRunTime > 0 || p.NeverEvict != nil || p.SparePinned
+		p.MinRunTime > 0 || p.NeverEvict != nil || p.SparePinned || p.SpareLastReplicas
 }
 
 // applyConfig takes the policy of the plugin that preempts in the profile.
@@ -186,6 +186,9 @@ func (s *Situation) applyConfig() {
 	if c.policy.SparePinned {
 		s.Note("this is not what kube-scheduler does: the profile sets sparePinned")
 	}
+	if c.policy.SpareLastReplicas {
+		s.Note("this is not what kube-scheduler does: the profile sets spareLastReplicas")
+	}
 	if c.policy.EvictInTurn > 0 {
 		s.Note("the profile sets evictInTurn, but this answer does not show turns: victims that violate a PDB "+
 			"are evicted one after another, so their preemptor may start up to %v later", c.policy.EvictInTurn)
@@ -216,7 +219,9 @@ func (s *Situation) Configure(e *preemption.Evaluator, preemptor *preemption.Pod
 	if eligible := policy.Eligible(now); eligible != nil {
 		e.Eligible, e.Contrast = eligible, false // a contrast would credit kube-scheduler with these rules
 	}
-	if policy.SparePinned && preemptor.Group == "" { // the plugin leaves a group's victims to kube-scheduler
+	single := preemptor.Group == "" // the plugin leaves a group's victims to kube-scheduler
+	e.SpareLastReplicas = policy.SpareLastReplicas && single
+	if policy.SparePinned && single {
 		e.Compare, e.Orders, e.Contrast = preemption.CompareSparingPinned, decide.OrdersSparingPinned(nil), false
 	}
 }
@@ -239,6 +244,9 @@ func (s *Situation) Protection(p *preemption.Pod) (rule string, lasts bool) {
 
 // MinRunTime is how long the policy protects a pod after its start.
 func (s *Situation) MinRunTime() time.Duration { return s.Config.policy.MinRunTime }
+
+// SparesLastReplicas reports whether the profile sets spareLastReplicas.
+func (s *Situation) SparesLastReplicas() bool { return s.Config.policy.SpareLastReplicas }
 
 // EvaluatorFor returns the evaluator for one cycle of a pod now.
 func (s *Situation) EvaluatorFor(p *preemption.Pod) *preemption.Evaluator {

@@ -1,0 +1,43 @@
+package command
+
+import "testing"
+
+// checkout has one pod, which is on the first of equally good nodes. search has three.
+func TestSpareLastReplicasIsReadFromTheConfiguration(t *testing.T) {
+	off, on := withPluginArgs(t, ""), withPluginArgs(t, "spareLastReplicas: true")
+	text := on + " -o wide"
+	urgent := func(name string, cpu int) string { return podDoc(name, "Job", "", 100, cpu, "") }
+	checkout := nodeDoc("a1") + podDoc("checkout-1", "Deployment", "a1", 1, 4, "")
+	services := checkout
+	for _, node := range []string{"b1", "c1", "d1"} {
+		services += nodeDoc(node) + podDoc("search-"+node, "Deployment", node, 1, 4, "")
+	}
+	one := services + urgent("p", 4)
+	burst := one + urgent("q", 4)
+	hopeless := nodeDoc("e1") + podDoc("db", "StatefulSet", "e1", 500, 2, "") + podDoc("cache", "Deployment", "e1", 1, 2, "")
+	oneNode := nodeDoc("a1") + podDoc("api-1", "Deployment", "a1", 1, 1, "") + podDoc("api-2", "Deployment", "a1", 1, 1, "") +
+		podDoc("checkout-1", "Deployment", "a1", 1, 2, "") + urgent("p", 1)
+	gang := services + doc("scheduling.k8s.io/v1beta1 PodGroup", "g", "spec: {priority: 100, schedulingPolicy: {gang: {minCount: 1}}}") +
+		podDoc("p", "Job", "", 100, 4, "schedulingGroup: {podGroupName: g}")
+	const spared = "chosen for sparing the last replica of [^\n]*checkout"
+	runCases(t, []commandCase{
+		{"by default", one, "", "explain p" + off, 0, "^pod/checkout-1\n"},
+		{"one pod", one, "", "explain p" + on, 0, "^pod/search-b1\n.*the profile sets spareLastReplicas"},
+		{"other policies too", one, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true, sparePinned: true, victims: Best, budgets: Respected"), 0, "^pod/search-b1\n"},
+		{"shadow", one, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true, shadow: true"), 0, "^pod/checkout-1\n"},
+		{"a gang", gang, "", "explain p" + on, 0, "^pod/checkout-1\n"},
+		{"no spare replica", checkout + urgent("p", 4), "", "explain p" + on, 0, "^pod/checkout-1\n"},
+		{"the explanation", one, "", "explain p" + text, 0, spared + `.*protected by spareLastReplicas\) +a1\n`},
+		{"a node that is infeasible anyway", one + hopeless, "", "explain p" + text, 0, "even without the pods of lower priority +e1\n"},
+		{"one candidate", oneNode, "", "explain p" + text, 0, "api-2.*" + spared},
+		{"the page", one, "", "explain p" + on + " -o html", 0, spared},
+		{"a burst", burst, "", "simulate" + text, 0, "default/p are " + spared + ".*default/q are " + spared},
+		{"the burst's victims", burst, "", "simulate" + on, 0, "^pod/search-b1\npod/search-c1\n[^p]"},
+		{"the burst uses up the spare replicas", burst + urgent("r", 4), "", "simulate" + on, 0, "pod/checkout-1\n"},
+		{"all pending pods", burst, "", "explain --all-pending" + text, 0, spared},
+		{"can-evict", one, "", "can-evict search-b1" + text, 1, "whatever its rank"},
+	})
+	for _, question := range []string{"explain p", "simulate"} {
+		runSilentCases(t, []commandCase{{"nothing to spare", manyFullNodes(3) + urgent("p", 4), "", question + text, 0, "sparing|protected by"}})
+	}
+}

@@ -1,0 +1,65 @@
+package explain
+
+import (
+	"context"
+	"slices"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
+	"example.com/preemption/simulate"
+)
+
+// This file explains the decisions that the plugin's argument spareLastReplicas has changed.
+
+func withoutSparing(e preemption.Evaluator) *preemption.Evaluator {
+	e.SpareLastReplicas, e.Contrast = false, false
+	return &e
+}
+
+// spares reports whether a decision would have had other victims without the rule.
+func spares(ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, r *preemption.Result) (bool, error) {
+	if !e.SpareLastReplicas || r == nil || r.Outcome != preemption.OutcomePreempt {
+		return false, nil
+	}
+	first, err := withoutSparing(e).Preempt(ctx, c, r.Preemptor)
+	return err == nil && !slices.Equal(first.Delete, r.Delete), err
+}
+
+// markSpared finds the nodes that only the rule keeps from being candidates. The other infeasible nodes get their
+// reports from a decision without the rule, in which all their pods of lower priority were removed.
+func (r *Report) markSpared(ctx context.Context, s *situation.Situation) error {
+	e := *s.EvaluatorFor(r.Pod)
+	changed, err := spares(ctx, e, s.Cluster, &r.Examination.Result)
+	if !changed {
+		return err
+	}
+	first, err := withoutSparing(e).Examine(ctx, s.Cluster, r.Pod)
+	if err != nil {
+		return err
+	}
+	r.Spares, r.sparedNodes = true, map[string]bool{}
+	for i, was := range first.Nodes {
+		switch is := &r.Examination.Nodes[i]; {
+		case is.Candidate != nil:
+		case was.Candidate == nil:
+			*is = was
+		default:
+			r.sparedNodes[is.Node.Name] = true
+		}
+	}
+	return nil
+}
+
+// noteSpared names the workload that a cycle of a simulation spares, if there is one.
+func noteSpared(ctx context.Context, s *situation.Situation, d simulate.Decision) error {
+	changed, err := spares(ctx, d.Evaluator, d.Cluster, d.Result)
+	if !changed {
+		return err
+	}
+	x, err := d.Evaluator.Examine(ctx, d.Cluster, d.Result.Preemptor)
+	if err != nil {
+		return err
+	}
+	s.Note("the victims of %s are chosen for %s", x.Preemptor, x.DecidedBy)
+	return nil
+}
