@@ -38,7 +38,7 @@ func scheduleAll(ctx context.Context, cluster *preemption.Cluster, pending ...*p
 			}
 			bind(bound)
 		case preemption.OutcomePreempt:
-			evict(result.Delete) // and call cluster.RemovePod when a victim is gone
+			evict(result.Delete)                                                        // and call cluster.RemovePod when a victim is gone
 			evaluator.RecentVictims = append(evaluator.RecentVictims, result.Delete...) // drop old ones
 		}
 	}
