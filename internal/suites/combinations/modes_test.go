@@ -84,7 +84,7 @@ var modeRows = []struct {
 	{"Which priority protects", [3]string{"member", "", ""}, func(m inMode) string {
 		return m.victims(byDefault, groupedAt(0, 100), 8)
 	}},
-	{"And where groups follow 1.37?", [3]string{"member/member", "/", "member/"}, func(m inMode) string {
+	{"Which one does if groups follow 1.37?", [3]string{"member/member", "/", "member/"}, func(m inMode) string {
 		high, critical := groupedAt(100, 1), groupedAt(2_000_000_000, 1)
 		high.Release, critical.Release = preemption.Release137, preemption.Release137
 		return m.victims(byDefault, high, 8) + "/" + m.victims(byDefault, critical, 8)
@@ -95,7 +95,7 @@ var modeRows = []struct {
 	{"Where does a pod go", [3]string{"a", "b", "b"}, func(m inMode) string {
 		return m.decision(byDefault, state{Nodes: machines("a", "b"), Pods: list(wholeNominee("low", "a", 1))}, 8).Node.Name
 	}},
-	{"Does a nominee that", [3]string{"", "", "low"}, func(m inMode) string {
+	{"If a pod fits in a nominee's place", [3]string{"", "", "low"}, func(m inMode) string {
 		return listed(m.decision(byDefault, state{Nodes: machines("a"), Pods: list(wholeNominee("low", "a", 1))}, 8).ClearNominations)
 	}},
 	{"Does the default planner search", [3]string{"notebook", "", ""}, func(m inMode) string {
