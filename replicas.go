@@ -128,10 +128,14 @@ func (s *secondDecision) chooseExamination(first, second *Examination) *Examinat
 		return first
 	}
 	second.DecidedBy = s.String()
-	for i := range second.Nodes {
+	for i, was := range first.Nodes {
 		n := &second.Nodes[i]
 		n.byEligible = true
-		if n.Examined && n.Candidate == nil && !n.vetoed && len(n.Protected) == 0 && first.Nodes[i].Candidate != nil {
+		switch {
+		case n.Candidate != nil || !n.Examined || !was.Examined:
+		case was.Candidate == nil:
+			*n = was // the rule is not to blame
+		case !n.vetoed && len(n.Protected) == 0:
 			n.Status = Status{Code: Unschedulable, Reasons: []string{"node(s) had too few spare replicas"}}
 		}
 	}

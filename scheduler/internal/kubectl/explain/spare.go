@@ -25,8 +25,7 @@ func spares(ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, 
 	return err == nil && !slices.Equal(first.Delete, r.Delete), err
 }
 
-// markSpared finds the nodes that only the rule keeps from being candidates. The other infeasible nodes get their
-// reports from a decision without the rule, in which all their pods of lower priority were removed.
+// markSpared finds the nodes that only the rule keeps from being candidates.
 func (r *Report) markSpared(ctx context.Context, s *situation.Situation) error {
 	e := *s.EvaluatorFor(r.Pod)
 	changed, err := spares(ctx, e, s.Cluster, &r.Examination.Result)
@@ -39,11 +38,7 @@ func (r *Report) markSpared(ctx context.Context, s *situation.Situation) error {
 	}
 	r.Spares, r.sparedNodes = true, map[string]bool{}
 	for i, was := range first.Nodes {
-		switch is := &r.Examination.Nodes[i]; {
-		case is.Candidate != nil:
-		case was.Candidate == nil:
-			*is = was
-		default:
+		if was.Candidate != nil && r.Examination.Nodes[i].Candidate == nil {
 			r.sparedNodes[is.Node.Name] = true
 		}
 	}
