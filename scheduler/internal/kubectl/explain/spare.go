@@ -39,7 +39,7 @@ func (r *Report) markSpared(ctx context.Context, s *situation.Situation) error {
 	r.Spares, r.sparedNodes = true, map[string]bool{}
 	for i, was := range first.Nodes {
 		if was.Candidate != nil && r.Examination.Nodes[i].Candidate == nil {
-			r.sparedNodes[is.Node.Name] = true
+			r.sparedNodes[was.Node.Name] = true
 		}
 	}
 	return nil
