@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption"
 )
@@ -16,8 +17,15 @@ func tiesOnly(s *preemption.Sampling) bool { return s != nil && s.TiesOnly }
 // draw asks the library. A sample decides between equally cheap nodes, unless the pod has one of them already.
 func (a *attempt) draw(e preemption.Evaluator, preemptor *preemption.Pod) (*preemption.Result, error) {
 	cluster, sample := a.state.cluster, a.options.Sampling
-	if nodes := len(cluster.Nodes()); !tiesOnly(sample) || sample.Count(nodes) == nodes || a.policy.Shadow || a.soFar.resumes {
+	var potential int
+	if tiesOnly(sample) && !a.policy.Shadow && !a.soFar.resumes {
+		potential = a.countPotentialNodes()
+	}
+	if potential == 0 || sample.Count(potential) == potential {
 		return e.Preempt(a.ctx, cluster, preemptor)
+	}
+	if potential < len(cluster.Nodes()) { // the usual Statuses leave the others to the filters, so they would be drawn
+		e.Statuses = onlyWhere(func(n *preemption.Node) bool { return a.statuses.Get(n.Name).Code() == fwk.Unschedulable })
 	}
 	if stays, err := a.stay(e, preemptor); stays != nil || err != nil {
 		return stays, err
@@ -29,6 +37,22 @@ func (a *attempt) draw(e preemption.Evaluator, preemptor *preemption.Pod) (*pree
 			return r, err
 		}
 	}
+}
+
+// countPotentialNodes counts the nodes where evictions may help. It avoids looking up each by its name, which
+// is slow for thousands.
+func (a *attempt) countPotentialNodes() (n int) {
+	listed, ok := a.statuses.(*framework.NodeToStatus)
+	if !ok || listed.AbsentNodesStatus().Code() == fwk.Unschedulable {
+		nodes, _ := a.statuses.NodesForStatusCode(a.handle.SnapshotSharedLister().NodeInfos(), fwk.Unschedulable)
+		return len(nodes) // after an error there is no sample
+	}
+	listed.ForEachExplicitNode(func(_ string, status *fwk.Status) {
+		if status.Code() == fwk.Unschedulable {
+			n++
+		}
+	})
+	return n
 }
 
 // stay returns the answer on the pod's own node if that is as good as the best of all nodes, or else nil.

@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption"
@@ -33,6 +34,12 @@ func tied(t *testing.T, args Args) setup {
 		s.pods = append(s.pods, ownedBy("ReplicaSet", "web", pod(fmt.Sprint("web-", rank), on, 10, 2000, int64(1000-rank))))
 	}
 	return s
+}
+
+func cordon(nodes []*v1.Node) {
+	for _, n := range nodes {
+		n.Spec.Unschedulable = true
+	}
 }
 
 func rankOf(victim *v1.Pod) int { return 1000 - int(victim.Status.StartTime.Unix()) }
@@ -54,7 +61,7 @@ func (b *policyBench) upstreamRanks(decisions int) (ranks []int) {
 	b.framework.RunPreFilterPlugins(ctx, state, p)
 	nodes, err := b.snapshot.List()
 	b.fatal(err)
-	nodes = slices.Clone(nodes)
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n fwk.NodeInfo) bool { return n.Node().Spec.Unschedulable })
 	_, count := e.GetOffsetAndNumCandidates(int32(len(nodes)))
 	chance := rand.New(rand.NewPCG(3, 4))
 	for range decisions {
@@ -71,8 +78,13 @@ func TestAgesOfVictimsAreDefaultPreemptions(t *testing.T) {
 	const decisions = 400
 	small := Args{Budgets: BudgetsRespected, Victims: VictimsBest, SparePinned: true, SpareLastReplicas: true}
 	small.MinCandidateNodesAbsolute = new(int32(10))
-	for name, args := range map[string]Args{"default": {}, "a policy and a small sample": small} {
-		b := newPolicyBench(t, tied(t, args))
+	for name, c := range map[string]struct {
+		args   Args
+		usable int
+	}{"default": {Args{}, 300}, "a pool of nodes": {Args{}, 150}, "a policy and a small sample": {small, 300}} {
+		s := tied(t, c.args)
+		cordon(s.nodes[c.usable:])
+		b := newPolicyBench(t, s)
 		ours, theirs := b.ranks(decisions), b.upstreamRanks(decisions)
 		slices.Sort(ours)
 		slices.Sort(theirs)
@@ -120,10 +132,11 @@ func TestSampleOnlyBreaksTies(t *testing.T) {
 }
 
 func TestSampleOfAllNodesTakesTheYoungest(t *testing.T) {
-	all, few := tied(t, Args{}), tied(t, Args{})
+	all, few, pool := tied(t, Args{}), tied(t, Args{}), tied(t, Args{})
 	all.args.MinCandidateNodesPercentage = new(int32(100))
 	few.nodes, few.pods = few.nodes[:100], few.pods[:100]
-	for _, s := range []setup{all, few} {
+	cordon(pool.nodes[100:])
+	for _, s := range []setup{all, few, pool} {
 		if ranks := newPolicyBench(t, s).ranks(20); slices.Max(ranks) > 0 {
 			t.Errorf("on %d nodes the victims have the ranks %v", len(s.nodes), ranks)
 		}
