@@ -89,3 +89,14 @@ func isWorse(e preemption.Evaluator, c *preemption.Cluster, got, best *preemptio
 	return !recent.equallyCheap(is, was) || depletes && !bestDepletes || again && !bestAgain ||
 		len(outages) > len(bestOutages) || top(outages) > top(bestOutages)
 }
+
+func TestContrastKeepsToTheSample(t *testing.T) {
+	state := onePerNode("sampled Job/a", "cheapest Job/b")
+	state.Pods[0].Priority = 1
+	e := preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}, Contrast: true}
+	r, err := e.Preempt(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
+	check(t, err)
+	if r.Delete[0].Name != "cheapest" || r.Contrast.Upstream.Delete[0].Name != "sampled" {
+		t.Errorf("%v is evicted, and %v", r.Delete, r.Contrast)
+	}
+}
