@@ -41,10 +41,12 @@ func TestWhoQuotesAnotherDisruption(t *testing.T) {
 	evicted := webWithStatus("", "phase: Failed, "+disruptedBy("TerminationByKubelet"))
 	runCases(t, []commandCase{
 		{"node pressure", evicted, "", "who web", 0, `\(TerminationByKubelet\): low on disk`},
+		{"a selector", evicted, "", "who -l app!=db", 0, "low on disk"},
 		{"its own limit", webWithStatus("", "phase: Failed, reason: Evicted, message: too large"), "", "who web", 0, `\(Evicted\): too large`},
 	})
 	runSilentCases(t, []commandCase{
 		{"all pods", evicted, "", "who", 0, "another reason"},
+		{"another selector", evicted, "", "who -l app=db", 0, "another reason"},
 		{"another namespace", evicted, "", "who web -n shop", 0, "another reason"},
 		{"healthy", webWithStatus("", "phase: Running"), "", "who web", 0, "another reason"},
 		{"a kubelet preempts", webWithStatus("", "reason: Preempting, "+disruptedBy("TerminationByKubelet")), "", "who web", 1, "another reason"},
