@@ -13,27 +13,30 @@ import (
 )
 
 // Answers that released versions printed lose nothing when today's types read and write them.
+// A release has a file only if it differs from those of the earlier releases.
 func TestSavedAnswers(t *testing.T) {
-	t.Run("0e043fd", reopenAll)
-	for _, version := range []string{"703e857", "09f59b0", "70681f4", "c7d4427", "1603128", "fd020e1", "c4572e5", "b92a19e"} {
-		t.Run(version, func(t *testing.T) {
-			reopenAll(t)
-			t.Run("state-queue", reopen[explanation.List])
-		})
+	tests := map[string]func(*testing.T){
+		"audit":            reopen[explanation.Audit],
+		"can-evict":        reopen[explanation.EvictionRisk],
+		"capacity":         reopen[explanation.Capacity],
+		"example":          reopen[explanation.Explanation],
+		"gang":             reopen[explanation.GroupExplanation],
+		"policy-respected": reopen[explanation.Explanation],
+		"queue":            reopen[explanation.List],
+		"simulate":         reopen[explanation.Simulation],
+		"state-gated":      reopen[explanation.Explanation],
+		"state-queue":      reopen[explanation.List],
+		"who":              reopen[explanation.History],
 	}
-}
-
-func reopenAll(t *testing.T) {
-	t.Run("audit", reopen[explanation.Audit])
-	t.Run("can-evict", reopen[explanation.EvictionRisk])
-	t.Run("capacity", reopen[explanation.Capacity])
-	t.Run("example", reopen[explanation.Explanation])
-	t.Run("gang", reopen[explanation.GroupExplanation])
-	t.Run("policy-respected", reopen[explanation.Explanation])
-	t.Run("queue", reopen[explanation.List])
-	t.Run("simulate", reopen[explanation.Simulation])
-	t.Run("state-gated", reopen[explanation.Explanation])
-	t.Run("who", reopen[explanation.History])
+	for name, test := range tests {
+		files, err := filepath.Glob("testdata/*/" + name + ".json")
+		if err != nil || len(files) == 0 {
+			t.Fatalf("no release has saved %s: %v", name, err)
+		}
+		for _, file := range files {
+			t.Run(filepath.Base(filepath.Dir(file))+"/"+name, test)
+		}
+	}
 }
 
 func reopen[T any](t *testing.T) {
