@@ -64,7 +64,9 @@ func BenchmarkPreemptLarge(b *testing.B) {
 // BenchmarkPreemptLargeWithoutEngine makes the same decisions by evaluating every node.
 func BenchmarkPreemptLargeWithoutEngine(b *testing.B) {
 	SkipUnlessLarge(b)
-	benchmarkCases(b, (*Evaluator).preemptSlow)
+	benchmarkCases(b, func(e *Evaluator, ctx context.Context, c *Cluster, p *Pod) (*Result, error) {
+		return e.firstPass(c).preemptSlow(ctx, c, p)
+	})
 }
 
 // BenchmarkMixed decides on requests of all sizes and priorities and reports the

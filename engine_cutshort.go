@@ -37,7 +37,7 @@ func (e *Evaluator) reprieveMayHaveMissed(ctx context.Context, c *Cluster, preem
 		}
 		if q == nil {
 			var err error
-			if q, err = e.newQuery(c, preemptor, false); err != nil {
+			if q, err = e.firstPass(c).newQuery(c, preemptor, false); err != nil {
 				return false, err
 			}
 		}

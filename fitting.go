@@ -36,14 +36,14 @@ func (e *Evaluator) Fitting(ctx context.Context, c *Cluster, pod *Pod) iter.Seq2
 		}
 		f := c.engine.borrow()
 		defer c.engine.giveBack(f)
-		f.query, f.ctx = query{Evaluator: e, cluster: c, preemptor: pod, tenants: tenants}, ctx
+		f.query, f.ctx = query{pass: e.firstPass(c), cluster: c, preemptor: pod, tenants: tenants}, ctx
 		if e.Statuses == nil && f.prepareQuery() {
 			table := c.engine.table
 			w := fitWalk{ctx, &f.query, func(i int) bool { return table.FitsOn(&f.search, &f.scratch, i) }, f.takes, yield}
 			w.walk(func(try func(int) bool) { table.Fits(&f.search, &f.scratch, try) })
 			return
 		}
-		q, err := e.newQuery(c, pod, false)
+		q, err := e.firstPass(c).newQuery(c, pod, false)
 		if err != nil {
 			yield(nil, err)
 			return
@@ -129,7 +129,7 @@ func (e *Evaluator) FitsAfterTermination(ctx context.Context, c *Cluster, pod *P
 			return &Result{Preemptor: pod, Outcome: OutcomeFits, Node: n}, nil
 		}
 	}
-	q, err := e.newQuery(c, pod, false)
+	q, err := e.firstPass(c).newQuery(c, pod, false)
 	if err != nil {
 		return nil, err
 	}

@@ -9,31 +9,25 @@ import (
 // This file has the rule of [Sampling.TiesOnly]. Most nodes tie until the latest start, so the best of all nodes is
 // the cluster's youngest pod, and next time it is that pod's replacement. A sample ends that without any memory.
 
-// breakTies returns the best decision of a sample if that is as good as the best of all nodes, apart from its start.
-// Otherwise it returns the best of all nodes, also if the search in the sample fails.
-func (e *Evaluator) breakTies(ctx context.Context, c *Cluster, best *Result) (*Result, error) {
-	if e.Sampling == nil || !e.Sampling.TiesOnly || best.Outcome != OutcomePreempt || e.extended(best.Preemptor) {
-		return best, nil
+// drawSample tries the best decision of a random sample of nodes.
+func (d *deliberation) drawSample() *revision {
+	p := d.standingPass
+	if d.pod == nil || !p.Sampling.breaksTies() {
+		return nil
 	}
-	restricted, err := e.restrictedToSample(ctx, c, best.Preemptor)
+	restricted, err := p.restrictedToSample(d.ctx, d.cluster, d.pod)
 	if err != nil || restricted == nil {
-		return best, context.Cause(ctx)
+		return nil
 	}
-	sampled, err := restricted.preemptOnce(ctx, c, best.Preemptor, nil)
-	if err != nil {
-		return best, context.Cause(ctx)
-	}
-	best.FilterRuns += sampled.FilterRuns
-	if sampled.Outcome != OutcomePreempt || sampled.Node == best.Node {
-		return best, nil
-	}
-	is, was := sampled.candidate(), best.candidate()
-	if !asCheap(is, was, e.ordersIn(c, best.Preemptor)) || !c.protectsAsMuch(is, was) ||
-		!newLosses(c, e.RecentVictims).harmsNoMore(is, was) {
-		return best, nil
-	}
-	sampled.FilterRuns, sampled.Exact = best.FilterRuns, best.Exact && sampled.Exact
-	return sampled, nil
+	p.Evaluator = restricted
+	accepts := func(k *Candidate) bool { return k.Node != d.standing.Node && d.isAsGood(k) }
+	return &revision{pass: p, accepts: accepts, reason: "a sample of the equally cheap nodes", breaksTie: true}
+}
+
+// isAsGood reports whether a candidate is as good as the decision that stands, apart from its start.
+func (d *deliberation) isAsGood(k *Candidate) bool {
+	was, p := &d.standing.Candidate, d.firstPass
+	return asCheap(k, was, p.ordersIn(d.cluster, d.pod)) && d.cluster.protectsAsMuch(k, was) && p.losses().harmsNoMore(k, was)
 }
 
 // restrictedToSample returns an evaluator for which evictions help only on a new sample of candidates. It returns nil
@@ -80,7 +74,7 @@ func (e *Evaluator) potentialNodes(ctx context.Context, c *Cluster, preemptor *P
 	if potential, known := e.knownPotentialNodes(c); known {
 		return potential, nil
 	}
-	q, err := e.newQuery(c, preemptor, false)
+	q, err := e.firstPass(c).newQuery(c, preemptor, false)
 	if err != nil {
 		return nil, err
 	}

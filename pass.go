@@ -1,0 +1,29 @@
+package preemption
+
+import "sync"
+
+// A pass is one search for victims. A decision begins with a pass under the caller's settings, and the steps in
+// revision.go may add narrower ones.
+type pass struct {
+	*Evaluator
+	// losses reads RecentVictims at its first call, for all passes of a decision. It is nil if no setting needs it.
+	losses func() *losses
+	// kept is set if Eligible is kept.allows. The engine then asks kept itself, which is faster.
+	kept *keptPods
+}
+
+func (e *Evaluator) firstPass(c *Cluster) pass {
+	if len(e.RecentVictims) == 0 && !e.mayRevise() {
+		return pass{Evaluator: e}
+	}
+	return pass{Evaluator: e, losses: sync.OnceValue(func() *losses { return newLosses(c, e.RecentVictims) })}
+}
+
+func (e *Evaluator) mayRevise() bool { return e.SpareLastReplicas || e.Sampling.breaksTies() }
+
+// clone returns a pass whose settings can be changed.
+func (e pass) clone() pass {
+	settings := *e.Evaluator
+	e.Evaluator = &settings
+	return e
+}

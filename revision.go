@@ -1,0 +1,147 @@
+package preemption
+
+import (
+	"context"
+	"slices"
+)
+
+// The cheapest victims may include the last replica of a service. The same search then runs again with fewer
+// eligible pods, and its answer is taken unless it costs too much. This file is the one mechanism behind all such
+// rules, for Preempt, Examine and PreemptGroup. docs/policies.md has the steps in a table.
+
+// steps lists the rules in the order in which they are tried. A step returns nil if it does not apply.
+func (d *deliberation) steps() []func() *revision {
+	return []func() *revision{d.spareLastReplicas, d.drawSample}
+}
+
+// A revision is the attempt of one step to improve on the decision that stands.
+type revision struct {
+	pass    pass                  // the narrower search
+	accepts func(*Candidate) bool // whether its answer is taken
+	reason  string                // the explanation if it is taken
+	// breaksTie says that only an equally cheap answer is taken, so that the decision can remain Exact.
+	breaksTie bool
+}
+
+// A deliberation is a decision on its way through the steps.
+type deliberation struct {
+	ctx     context.Context
+	cluster *Cluster
+	pod     *Pod // nil for a gang
+	// outlastsContext says that a done context only ends the steps, and is no error.
+	outlastsContext bool
+
+	firstPass, standingPass pass
+	first, standing         summary
+}
+
+// A summary is what the steps read and change of an answer.
+type summary struct {
+	Candidate      // a gang has no Node
+	placed     int // the pods that get a node
+	exact      bool
+	filterRuns int
+	reason     string // why the first answer was replaced
+}
+
+// An answer is a Result, an Examination or a GangResult.
+type answer interface {
+	summarize() summary
+	// amend records what the steps have made of exact, filterRuns and reason.
+	amend(summary)
+}
+
+// revise takes a first answer through the steps, and returns the answer that stands at the end. A search that fails
+// changes nothing, because there is a valid answer already.
+func revise[A answer](start deliberation, standing A, search func(v *revision, standing A) (A, error)) (A, error) {
+	if e := start.firstPass; !e.mayRevise() || start.pod != nil && e.extended(start.pod) { // an extender is asked only once
+		return standing, nil
+	}
+	d := start // this copy goes to the heap, which a decision without steps need not pay for
+	d.first = standing.summarize()
+	d.standing, d.standingPass = d.first, d.firstPass
+	for _, step := range d.steps() {
+		if len(d.standing.Victims) == 0 || d.ctx.Err() != nil {
+			break
+		}
+		v := step()
+		if v == nil {
+			continue
+		}
+		revised, err := search(v, standing)
+		if err != nil {
+			continue
+		}
+		found := revised.summarize()
+		d.standing.filterRuns += found.filterRuns
+		if found.placed >= d.standing.placed && v.accepts(&found.Candidate) {
+			d.adopt(v, found)
+			standing = revised
+		}
+	}
+	if d.ctx.Err() != nil && !d.outlastsContext {
+		var nothing A
+		return nothing, context.Cause(d.ctx)
+	}
+	standing.amend(d.standing)
+	return standing, nil
+}
+
+// adopt lets the answer of a revision stand.
+func (d *deliberation) adopt(v *revision, found summary) {
+	s := &d.standing
+	s.Candidate, s.placed = found.Candidate, found.placed
+	s.exact = s.exact && found.exact && v.breaksTie
+	if s.reason == "" { // a spared workload explains more than a broken tie
+		s.reason = v.reason
+	}
+	d.standingPass = v.pass
+}
+
+func (r *Result) summarize() summary {
+	s := summary{Candidate: *r.candidate(), exact: r.Exact, filterRuns: r.FilterRuns}
+	if r.Outcome == OutcomePreempt {
+		s.placed = 1
+	}
+	return s
+}
+
+func (r *Result) amend(s summary) { r.Exact, r.FilterRuns = s.exact, s.filterRuns }
+
+func (x *Examination) amend(s summary) {
+	x.Result.amend(s)
+	if s.reason != "" {
+		x.DecidedBy = s.reason
+	}
+}
+
+// examine is the search of a revision for Examine.
+func (v *revision) examine(ctx context.Context, c *Cluster, standing *Examination) (*Examination, error) {
+	if v.breaksTie {
+		r, err := v.pass.preemptOnce(ctx, c, standing.Preemptor)
+		if err != nil {
+			return nil, err
+		}
+		x := *standing
+		x.Result = *r
+		return &x, nil
+	}
+	x, err := v.pass.examineOnce(ctx, c, standing.Preemptor)
+	if err != nil {
+		return nil, err
+	}
+	x.explainMissingCandidates(standing)
+	return x, nil
+}
+
+// protectsAsMuch reports whether a substitute violates no more PDBs than the first choice, and evicts no higher
+// priority. The reported violations can differ from the real ones, and a group's priority from that of its pods,
+// so both are compared.
+func (c *Cluster) protectsAsMuch(substitute, first *Candidate) bool {
+	is, was := withoutTerminating(substitute.Victims), withoutTerminating(first.Victims)
+	outranksAll := func(v *Victim) bool {
+		return !slices.ContainsFunc(was, func(other *Victim) bool { return other.Priority >= v.Priority })
+	}
+	return substitute.Violations <= first.Violations && c.violationsBy(is) <= c.violationsBy(was) &&
+		highestPriority(podsIn(is)) <= highestPriority(podsIn(was)) && !slices.ContainsFunc(is, outranksAll)
+}

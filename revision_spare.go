@@ -1,0 +1,58 @@
+package preemption
+
+import "slices"
+
+// This file has the steps of [Evaluator.SpareLastReplicas].
+
+// spareLastReplicas tries to avoid the worst outage of the decision.
+func (d *deliberation) spareLastReplicas() *revision {
+	if !d.firstPass.SpareLastReplicas {
+		return nil
+	}
+	l := d.firstPass.losses()
+	outages := l.outagesBy(d.standing.Victims)
+	if len(outages) == 0 {
+		return nil
+	}
+	worst := outages[0]
+	reason := "sparing pod " + worst.String() + ", which has no owner to replace it"
+	if w, owned := workloadOf(worst); owned {
+		reason = "sparing the last replica of " + w.String()
+	}
+	accepts := func(k *Candidate) bool {
+		return highestPriority(l.outagesBy(k.Victims)) < int64(worst.Priority) && d.isAffordable(k)
+	}
+	return &revision{pass: d.passKeeping(keptPods{from: worst.Priority}), accepts: accepts, reason: reason}
+}
+
+// passKeeping returns a pass that evicts none of the kept pods.
+func (d *deliberation) passKeeping(kept keptPods) pass {
+	p := d.firstPass.clone()
+	kept.forGang, kept.eligible = d.pod == nil, p.Eligible
+	kept.losses, kept.places = p.losses(), d.cluster.replicaHeaps().places
+	p.kept, p.Eligible = &kept, kept.allows
+	return p
+}
+
+// isAffordable compares substitutes with the victims of the first decision. The factor of two keeps one small
+// workload from costing all pods of a node.
+func (d *deliberation) isAffordable(k *Candidate) bool {
+	is, was := scoreOf(withoutTerminating(k.Victims)), scoreOf(withoutTerminating(d.first.Victims))
+	tooCostly := slices.ContainsFunc(d.firstPass.Orders, LowestCost.same) && is.Cost.Compare(was.Cost.Plus(was.Cost)) > 0
+	return is.Pods <= 2*was.Pods && !tooCostly && d.cluster.protectsAsMuch(k, &d.first.Candidate)
+}
+
+// explainMissingCandidates has the examination of a narrower pass say why it lacks candidates of an earlier one.
+func (x *Examination) explainMissingCandidates(earlier *Examination) {
+	for i, was := range earlier.Nodes {
+		n := &x.Nodes[i]
+		n.byEligible = true
+		switch {
+		case n.Candidate != nil || !n.Examined || !was.Examined:
+		case was.Candidate == nil:
+			*n = was // the step is not to blame
+		case !n.vetoed && len(n.Protected) == 0:
+			n.Status = Status{Code: Unschedulable, Reasons: []string{"node(s) had too few spare replicas"}}
+		}
+	}
+}
