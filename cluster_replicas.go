@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// replicaHeaps has the running replicas of each workload in a heap, with the oldest on top. A sorted list would
-// make every update linear in the size of the workload.
+// replicaHeaps has the running replicas of each workload in a heap, with the one to keep on top. A sorted list
+// would make every update linear in the size of the workload.
 type replicaHeaps struct {
 	ofWorkload map[workloadKey]*replicaHeap
 	// places is indexed by a pod's number, and covers all running pods. A search can so learn whether a pod is
@@ -31,8 +31,15 @@ type replica struct {
 	id  int32
 }
 
-// compareAge puts the older pod first. Names break ties, so that the order of updates does not matter.
-func compareAge(a, b *Pod) int {
+// compareSeniority puts the replica first that its workload should keep: a ready one, and then the older one. Names
+// break ties, so that the order of updates does not matter.
+func compareSeniority(a, b *Pod) int {
+	switch {
+	case a.NotReady && !b.NotReady:
+		return +1
+	case b.NotReady && !a.NotReady:
+		return -1
+	}
 	return cmp.Or(cmp.Compare(startOf(a.Start), startOf(b.Start)), cmp.Compare(a.Name, b.Name))
 }
 
@@ -49,17 +56,17 @@ func (c *Cluster) replicaHeaps() *replicaHeaps {
 	return c.workloads.replicas.Load()
 }
 
-// oldestBelow returns the oldest pod in the part of a heap that has the given root, or nil if there is none. It
-// descends only below the pods to skip.
-func oldestBelow(replicas []replica, root int, skip map[*Pod]bool) *Pod {
+// seniorBelow returns the most senior pod in the part of a heap that has the given root, or nil if there is none.
+// It descends only below the pods to skip.
+func seniorBelow(replicas []replica, root int, skip map[*Pod]bool) *Pod {
 	if root >= len(replicas) {
 		return nil
 	}
 	if p := replicas[root].pod; !skip[p] {
 		return p
 	}
-	left, right := oldestBelow(replicas, 2*root+1, skip), oldestBelow(replicas, 2*root+2, skip)
-	if left == nil || right != nil && compareAge(right, left) < 0 {
+	left, right := seniorBelow(replicas, 2*root+1, skip), seniorBelow(replicas, 2*root+2, skip)
+	if left == nil || right != nil && compareSeniority(right, left) < 0 {
 		return right
 	}
 	return left
@@ -113,7 +120,7 @@ func (h *replicaHeap) notePlace(i int) {
 
 func (h *replicaHeap) Len() int { return len(h.replicas) }
 func (h *replicaHeap) Less(i, j int) bool {
-	return compareAge(h.replicas[i].pod, h.replicas[j].pod) < 0
+	return compareSeniority(h.replicas[i].pod, h.replicas[j].pod) < 0
 }
 
 func (h *replicaHeap) Swap(i, j int) {

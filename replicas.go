@@ -12,7 +12,8 @@ import (
 const noPriority = math.MinInt64
 
 // outagesBy returns a pod for each outage that victims cause, the highest priority first. That is a pod without an
-// owner, or the oldest replica of a workload that loses all of them.
+// owner, or the most senior replica of a workload that loses all ready ones. A workload without any may be starting,
+// so all its replicas count.
 func (l *losses) outagesBy(victims []*Victim) (outages []*Pod) {
 	evicted := make(map[workloadKey][]*Pod)
 	for _, p := range keep(podsIn(victims), l.runs) {
@@ -20,9 +21,13 @@ func (l *losses) outagesBy(victims []*Victim) (outages []*Pod) {
 		case !owned:
 			outages = append(outages, p)
 		case isReplica(p):
+			running := l.runningIn(w)
+			if p.NotReady && running.ready > 0 {
+				continue
+			}
 			evicted[w] = append(evicted[w], p)
-			if len(evicted[w]) == int(l.runningIn(w).replicas) {
-				outages = append(outages, slices.MinFunc(evicted[w], compareAge))
+			if len(evicted[w]) == int(cmp.Or(running.ready, running.replicas)) {
+				outages = append(outages, slices.MinFunc(evicted[w], compareSeniority))
 			}
 		}
 	}
@@ -52,7 +57,7 @@ func (k *keptPods) allows(preemptor *Pod, v *Victim, n *Node) bool {
 }
 
 // spares reports whether a pod has to stay, given the pods that would be evicted with it. A gang may clear any
-// nodes, so every workload's oldest replica stays. A single pod clears one, so a replica elsewhere will do.
+// nodes, so every workload's most senior replica stays. A single pod clears one, so a replica elsewhere will do.
 func (k *keptPods) spares(id int32, together []*Pod) bool {
 	c, lingering := k.losses.cluster, k.losses.lingering
 	own := c.pods.at(id)
@@ -63,11 +68,12 @@ func (k *keptPods) spares(id int32, together []*Pod) bool {
 	switch {
 	case workload == nil || workload.Len() == 1:
 		return true
-	case oldestBelow(workload.replicas, 0, lingering) != own.pod:
+	case seniorBelow(workload.replicas, 0, lingering) != own.pod:
 		return false
 	}
 	staysElsewhere := func(other replica) bool {
-		return c.pods.at(other.id).home != own.home && !lingering[other.pod] && !slices.Contains(together, other.pod)
+		asReady := !other.pod.NotReady || own.pod.NotReady
+		return asReady && c.pods.at(other.id).home != own.home && !lingering[other.pod] && !slices.Contains(together, other.pod)
 	}
 	return k.forGang || !slices.ContainsFunc(workload.replicas, staysElsewhere)
 }
