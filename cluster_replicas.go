@@ -18,6 +18,7 @@ type replicaHeaps struct {
 type replicaPlace struct {
 	heap            *replicaHeap // nil if the pod is no running replica
 	index, priority int32
+	unique          bool
 }
 
 type replicaHeap struct {
@@ -76,7 +77,7 @@ func (x *replicaHeaps) add(id int32, p *Pod) {
 	for int(id) >= len(x.places) {
 		x.places = append(x.places, replicaPlace{})
 	}
-	x.places[id].priority = p.Priority
+	x.places[id] = replicaPlace{priority: p.Priority, unique: p.Unique}
 	if !isReplica(p) {
 		return
 	}

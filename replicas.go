@@ -16,7 +16,7 @@ const noPriority = math.MinInt64
 // so all its replicas count.
 func (l *losses) outagesBy(victims []*Victim) (outages []*Pod) {
 	evicted := make(map[workloadKey][]*Pod)
-	for _, p := range keep(podsIn(victims), l.runs) {
+	for _, p := range l.newlyLost(victims) {
 		switch w, owned := workloadOf(p); {
 		case !owned:
 			outages = append(outages, p)
@@ -31,13 +31,19 @@ func (l *losses) outagesBy(victims []*Victim) (outages []*Pod) {
 			}
 		}
 	}
-	slices.SortStableFunc(outages, func(a, b *Pod) int { return cmp.Compare(b.Priority, a.Priority) })
+	slices.SortStableFunc(outages, func(a, b *Pod) int { return comparePriority(b, a) })
 	return outages
+}
+
+// uniqueAmong returns the unique pods that victims would newly lose.
+func (l *losses) uniqueAmong(victims []*Victim) []*Pod {
+	return keep(l.newlyLost(victims), func(p *Pod) bool { return p.Unique })
 }
 
 // keptPods are the pods that a narrower pass may not evict: from some priority upwards, all but the spare replicas.
 type keptPods struct {
 	from     int32
+	unique   bool // no unique pod counts as spare
 	forGang  bool
 	eligible func(*Pod, *Victim, *Node) bool // that of the first pass
 	losses   *losses
@@ -66,7 +72,7 @@ func (k *keptPods) spares(id int32, together []*Pod) bool {
 	}
 	workload := k.places[id].heap
 	switch {
-	case workload == nil || workload.Len() == 1:
+	case workload == nil || workload.Len() == 1 || k.unique && k.places[id].unique:
 		return true
 	case seniorBelow(workload.replicas, 0, lingering) != own.pod:
 		return false
@@ -77,6 +83,8 @@ func (k *keptPods) spares(id int32, together []*Pod) bool {
 	}
 	return k.forGang || !slices.ContainsFunc(workload.replicas, staysElsewhere)
 }
+
+func comparePriority(a, b *Pod) int { return cmp.Compare(a.Priority, b.Priority) }
 
 func highestPriority(pods []*Pod) int64 {
 	highest := int64(noPriority)

@@ -11,7 +11,7 @@ import (
 
 // steps lists the rules in the order in which they are tried. A step returns nil if it does not apply.
 func (d *deliberation) steps() []func() *revision {
-	return []func() *revision{d.spareLastReplicas, d.drawSample}
+	return []func() *revision{d.spareLastReplicas, d.spareUniquePods, d.drawSample}
 }
 
 // A revision is the attempt of one step to improve on the decision that stands.
@@ -92,8 +92,11 @@ func (d *deliberation) adopt(v *revision, found summary) {
 	s := &d.standing
 	s.Candidate, s.placed = found.Candidate, found.placed
 	s.exact = s.exact && found.exact && v.breaksTie
-	if s.reason == "" { // a spared workload explains more than a broken tie
+	switch {
+	case s.reason == "":
 		s.reason = v.reason
+	case !v.breaksTie: // beside a spared pod, a broken tie is not worth a mention
+		s.reason += ", and " + v.reason
 	}
 	d.standingPass = v.pass
 }

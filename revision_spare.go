@@ -25,6 +25,29 @@ func (d *deliberation) spareLastReplicas() *revision {
 	return &revision{pass: d.passKeeping(keptPods{from: worst.Priority}), accepts: accepts, reason: reason}
 }
 
+// spareUniquePods tries to evict spare replicas instead of the decision's unique pods. It is a step of its own because
+// it often fails, and last replicas should be spared even then.
+func (d *deliberation) spareUniquePods() *revision {
+	if !d.firstPass.SpareLastReplicas {
+		return nil
+	}
+	l := d.firstPass.losses()
+	unique := l.uniqueAmong(d.standing.Victims)
+	if len(unique) == 0 {
+		return nil
+	}
+	lowest := slices.MinFunc(unique, comparePriority)
+	accepts := func(k *Candidate) bool {
+		// The highest priority at which the numbers of outages differ says which are worse.
+		noWorse := slices.CompareFunc(l.outagesBy(k.Victims), l.outagesBy(d.standing.Victims), comparePriority) <= 0
+		return noWorse && d.isAffordable(k)
+	}
+	return &revision{
+		pass:    d.passKeeping(keptPods{from: lowest.Priority, unique: true}),
+		accepts: accepts, reason: "sparing the unique pod " + lowest.String(),
+	}
+}
+
 // passKeeping returns a pass that evicts none of the kept pods.
 func (d *deliberation) passKeeping(kept keptPods) pass {
 	p := d.firstPass.clone()

@@ -105,6 +105,7 @@ func (l *losses) harmsNoMore(sampled, best *Candidate) bool {
 	is, was := l.outagesBy(sampled.Victims), l.outagesBy(best.Victims)
 	depletesMore := func(from depletion) bool { return l.countDepleted(sampled, from) > l.countDepleted(best, from) }
 	return len(is) <= len(was) && highestPriority(is) <= highestPriority(was) &&
+		len(l.uniqueAmong(sampled.Victims)) <= len(l.uniqueAmong(best.Victims)) &&
 		!depletesMore(depletesIntact) && !depletesMore(depletesDamaged)
 }
 
