@@ -20,7 +20,7 @@ func (d *deliberation) spareLastReplicas() *revision {
 		reason = "sparing the last replica of " + w.String()
 	}
 	accepts := func(k *Candidate) bool {
-		return highestPriority(l.outagesBy(k.Victims)) < int64(worst.Priority) && d.isAffordable(k)
+		return highestPriority(l.outagesBy(k.Victims)) < int64(worst.Priority) && d.isAffordable(k, worst)
 	}
 	return &revision{pass: d.passKeeping(keptPods{from: worst.Priority}), accepts: accepts, reason: reason}
 }
@@ -40,7 +40,7 @@ func (d *deliberation) spareUniquePods() *revision {
 	accepts := func(k *Candidate) bool {
 		// The highest priority at which the numbers of outages differ says which are worse.
 		noWorse := slices.CompareFunc(l.outagesBy(k.Victims), l.outagesBy(d.standing.Victims), comparePriority) <= 0
-		return noWorse && d.isAffordable(k)
+		return noWorse && d.isAffordable(k, lowest)
 	}
 	return &revision{
 		pass:    d.passKeeping(keptPods{from: lowest.Priority, unique: true}),
@@ -57,9 +57,16 @@ func (d *deliberation) passKeeping(kept keptPods) pass {
 	return p
 }
 
-// isAffordable compares substitutes with the victims of the first decision. The factor of two keeps one small
-// workload from costing all pods of a node.
-func (d *deliberation) isAffordable(k *Candidate) bool {
+// isAffordable reports whether a spared pod is worth its substitutes. The factor of two keeps one small workload from
+// costing all pods of a node. It refers to the first decision, so that two steps cannot make it four.
+func (d *deliberation) isAffordable(k *Candidate, spared *Pod) bool {
+	countHigher := func(victims []*Victim) int {
+		return len(keep(d.firstPass.losses().newlyLost(victims), func(p *Pod) bool { return p.Priority > spared.Priority }))
+	}
+	// A pod of negative priority is often a placeholder, which exists to be evicted.
+	if spared.Priority < 0 && countHigher(k.Victims) > countHigher(d.standing.Victims) {
+		return false
+	}
 	is, was := scoreOf(withoutTerminating(k.Victims)), scoreOf(withoutTerminating(d.first.Victims))
 	tooCostly := slices.ContainsFunc(d.firstPass.Orders, LowestCost.same) && is.Cost.Compare(was.Cost.Plus(was.Cost)) > 0
 	return is.Pods <= 2*was.Pods && !tooCostly && d.cluster.protectsAsMuch(k, &d.first.Candidate)
