@@ -314,12 +314,56 @@ func TestNilEntryIsAnError(t *testing.T) {
 	}
 }
 
-func TestReplacementWithoutUIDIsNotTakenForTheVictim(t *testing.T) {
-	state, e := damagedService()
-	e.RecentVictims = []*preemption.Pod{state.Pods[1].Clone()}
+// web-2 costs nothing more if it is the recent victim itself. If it is the replacement, batch goes instead.
+func TestVictimWithoutUIDIsToldFromItsReplacement(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(victim, shown *preemption.Pod)
+		want   string
+	}{
+		"a copy":                  {func(_, _ *preemption.Pod) {}, "web-2"},
+		"only its name and owner": {func(v, _ *preemption.Pod) { *v = preemption.Pod{Name: v.Name, Owner: v.Owner} }, "web-2"},
+		"only one has a UID":      {func(_, p *preemption.Pod) { p.UID = "1" }, "web-2"},
+		"a later start":           {func(v, p *preemption.Pod) { p.Start = v.Start.Add(time.Second) }, "batch"},
+		"no start yet":            {func(_, p *preemption.Pod) { p.Start = time.Time{} }, "batch"},
+		"another node":            {func(v, _ *preemption.Pod) { v.NodeName, v.Start = "node-0", time.Time{} }, "batch"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			state, e := damagedService()
+			e.RecentVictims = []*preemption.Pod{state.Pods[1].Clone()}
+			c.change(e.RecentVictims[0], state.Pods[1])
+			wantVictims(t, e, state, 1000, c.want)
+		})
+	}
+}
+
+// A service that has three pods left is depleted by its third loss, but not by its second.
+func TestCopiesOfAVictimWithoutUIDCountOnce(t *testing.T) {
+	state := onePerNode("batch Job/batch", "web-1 ReplicaSet/web", "web-2 ReplicaSet/web", "web-3 ReplicaSet/web")
+	gone := onePerNode("web-0 ReplicaSet/web").Pods[0]
+	e := preemption.Evaluator{RecentVictims: []*preemption.Pod{gone, gone.Clone(), {Name: gone.Name, Owner: gone.Owner}}}
+	wantVictims(t, e, state, 1000, "web-3")
+	e.RecentVictims[1].Start = gone.Start.Add(time.Second)
 	wantVictims(t, e, state, 1000, "batch")
-	e.RecentVictims = state.Pods[1:] // this very pod has been evicted already
-	wantVictims(t, e, state, 1000, "web-2")
+}
+
+// The scheduler builds a cluster for each cycle, from a cache that does not show the evictions yet.
+func TestVictimsWithoutUIDsOutliveTheirCluster(t *testing.T) {
+	var e preemption.Evaluator
+	var nominees []*preemption.Pod
+	for i, want := range []string{"web-3", "api-4", "api-3"} {
+		state := onePerNode("api-1 ReplicaSet/api", "api-2 ReplicaSet/api", "api-3 ReplicaSet/api", "api-4 ReplicaSet/api",
+			"web-1 ReplicaSet/web", "web-2 ReplicaSet/web", "web-3 ReplicaSet/web")
+		state.Pods = append(state.Pods, nominees...)
+		pod := urgent(i, 1000)
+		r, err := e.Preempt(t.Context(), fixture.NewCluster(t, state), pod)
+		check(t, err)
+		if r.Delete[0].Name != want {
+			t.Errorf("decision %d evicts %v, want %s", i, r.Delete, want)
+		}
+		pod.NominatedNode = r.Node.Name
+		nominees = append(nominees, pod)
+		e.RecentVictims = append(e.RecentVictims, r.Delete...)
+	}
 }
 
 func TestOrderAfterLatestStartDoesNotEndTheRule(t *testing.T) {
