@@ -8,6 +8,8 @@ type pass struct {
 	*Evaluator
 	// losses reads RecentVictims at its first call, for all passes of a decision. It is nil if no setting needs it.
 	losses func() *losses
+	// narrowed says that a step has made fewer pods eligible, which an explanation mentions.
+	narrowed bool
 	// kept is set if Eligible is kept.allows. The engine then asks kept itself, which is faster.
 	kept *keptPods
 }
@@ -26,4 +28,23 @@ func (e pass) clone() pass {
 	settings := *e.Evaluator
 	e.Evaluator = &settings
 	return e
+}
+
+// restrictedTo returns a clone for which evictions help only on these nodes.
+func (e pass) restrictedTo(nodes map[*Node]bool) pass {
+	restricted := e.clone()
+	restricted.Statuses = func(n *Node) (Status, bool) {
+		if !nodes[n] {
+			return Status{Code: Unresolvable}, true
+		}
+		return e.knownStatusOf(n)
+	}
+	return restricted
+}
+
+func (e *Evaluator) knownStatusOf(n *Node) (Status, bool) {
+	if e.Statuses == nil {
+		return Status{}, false
+	}
+	return e.Statuses(n)
 }

@@ -3,6 +3,7 @@ package preemption
 import (
 	"context"
 	"slices"
+	"sync"
 )
 
 // The cheapest victims may include the last replica of a service. The same search then runs again with fewer
@@ -11,7 +12,7 @@ import (
 
 // steps lists the rules in the order in which they are tried. A step returns nil if it does not apply.
 func (d *deliberation) steps() []func() *revision {
-	return []func() *revision{d.spareLastReplicas, d.spareUniquePods, d.drawSample}
+	return []func() *revision{d.spareLastReplicas, d.spareUniquePods, d.shareEarlierVictims, d.takeSample}
 }
 
 // A revision is the attempt of one step to improve on the decision that stands.
@@ -33,6 +34,7 @@ type deliberation struct {
 
 	firstPass, standingPass pass
 	first, standing         summary
+	sample                  func() map[*Node]bool // it is drawn at the first call
 }
 
 // A summary is what the steps read and change of an answer.
@@ -60,6 +62,7 @@ func revise[A answer](start deliberation, standing A, search func(v *revision, s
 	d := start // this copy goes to the heap, which a decision without steps need not pay for
 	d.first = standing.summarize()
 	d.standing, d.standingPass = d.first, d.firstPass
+	d.sample = sync.OnceValue(d.drawSample)
 	for _, step := range d.steps() {
 		if len(d.standing.Victims) == 0 || d.ctx.Err() != nil {
 			break
@@ -120,18 +123,12 @@ func (x *Examination) amend(s summary) {
 
 // examine is the search of a revision for Examine.
 func (v *revision) examine(ctx context.Context, c *Cluster, standing *Examination) (*Examination, error) {
-	if v.breaksTie {
-		r, err := v.pass.preemptOnce(ctx, c, standing.Preemptor)
-		if err != nil {
-			return nil, err
-		}
-		x := *standing
-		x.Result = *r
-		return &x, nil
-	}
 	x, err := v.pass.examineOnce(ctx, c, standing.Preemptor)
 	if err != nil {
 		return nil, err
+	}
+	if v.breaksTie {
+		return standing.withChoiceOf(x), nil
 	}
 	x.explainMissingCandidates(standing)
 	return x, nil

@@ -53,7 +53,7 @@ func (d *deliberation) passKeeping(kept keptPods) pass {
 	p := d.firstPass.clone()
 	kept.forGang, kept.eligible = d.pod == nil, p.Eligible
 	kept.losses, kept.places = p.losses(), d.cluster.replicaHeaps().places
-	p.kept, p.Eligible = &kept, kept.allows
+	p.narrowed, p.kept, p.Eligible = true, &kept, kept.allows
 	return p
 }
 
@@ -76,7 +76,6 @@ func (d *deliberation) isAffordable(k *Candidate, spared *Pod) bool {
 func (x *Examination) explainMissingCandidates(earlier *Examination) {
 	for i, was := range earlier.Nodes {
 		n := &x.Nodes[i]
-		n.byEligible = true
 		switch {
 		case n.Candidate != nil || !n.Examined || !was.Examined:
 		case was.Candidate == nil:

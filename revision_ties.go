@@ -1,46 +1,63 @@
 package preemption
 
 import (
-	"context"
+	"slices"
 
 	"example.com/preemption/internal/columnar"
 )
 
-// This file has the rule of [Sampling.TiesOnly]. Most nodes tie until the latest start, so the best of all nodes is
+// This file has the steps of [Sampling.TiesOnly]. Most nodes tie until the latest start, so the best of all nodes is
 // the cluster's youngest pod, and next time it is that pod's replacement. A sample ends that without any memory.
 
-// drawSample tries the best decision of a random sample of nodes.
-func (d *deliberation) drawSample() *revision {
-	p := d.standingPass
-	if d.pod == nil || !p.Sampling.breaksTies() {
+// shareEarlierVictims tries to make do with the room that earlier victims leave. Those of a sample are not the youngest
+// pods, so the best of all nodes overlooks them, and each pod of a burst would evict another.
+func (d *deliberation) shareEarlierVictims() *revision {
+	if !d.hasTieToBreak() {
 		return nil
 	}
-	restricted, err := p.restrictedToSample(d.ctx, d.cluster, d.pod)
-	if err != nil || restricted == nil {
+	l, eligible := d.firstPass.losses(), d.firstPass.Eligible
+	clearing := l.nodesWithEarlierVictims()
+	if len(clearing) == 0 {
 		return nil
 	}
-	p.Evaluator = restricted
+	p := d.firstPass.restrictedTo(clearing)
+	p.narrowed = true
+	p.Eligible = func(preemptor *Pod, v *Victim, n *Node) bool {
+		return l.wereEvicted(v.Pods) && (eligible == nil || eligible(preemptor, v, n))
+	}
+	return &revision{pass: p, accepts: d.isAsGood, reason: "sharing the victims of an earlier decision", breaksTie: true}
+}
+
+// takeSample tries the best decision in the sample. If the victims violate a PDB, a nominated pod may be waiting for
+// its turn (see [Cluster.InTurn]), so its own node stands in for the sample. Any other nominee decides again because
+// its evictions have failed or its room was taken, and a new draw is its way out.
+func (d *deliberation) takeSample() *revision {
+	if !d.hasTieToBreak() {
+		return nil
+	}
+	c, nodes, reason := d.cluster, d.sample(), "a sample of the equally cheap nodes"
+	if own := c.Node(c.nominationOf(d.pod)); own != nil && c.violationsBy(withoutTerminating(d.standing.Victims)) > 0 {
+		nodes, reason = map[*Node]bool{own: true}, "keeping the nominated node, which is equally cheap"
+	}
 	accepts := func(k *Candidate) bool { return k.Node != d.standing.Node && d.isAsGood(k) }
-	return &revision{pass: p, accepts: accepts, reason: "a sample of the equally cheap nodes", breaksTie: true}
+	return &revision{pass: d.standingPass.restrictedTo(nodes), accepts: accepts, reason: reason, breaksTie: true}
 }
 
-// isAsGood reports whether a candidate is as good as the decision that stands, apart from its start.
-func (d *deliberation) isAsGood(k *Candidate) bool {
-	was, p := &d.standing.Candidate, d.firstPass
-	return asCheap(k, was, p.ordersIn(d.cluster, d.pod)) && d.cluster.protectsAsMuch(k, was) && p.losses().harmsNoMore(k, was)
+// hasTieToBreak reports whether there is a sample, and the decision needs more than earlier victims.
+func (d *deliberation) hasTieToBreak() bool {
+	return d.pod != nil && d.firstPass.Sampling.breaksTies() &&
+		!d.firstPass.losses().wereEvicted(d.standing.Pods()) && len(d.sample()) > 0
 }
 
-// restrictedToSample returns an evaluator for which evictions help only on a new sample of candidates. It returns nil
-// if the sample would be all of them.
-func (e *Evaluator) restrictedToSample(ctx context.Context, c *Cluster, preemptor *Pod) (*Evaluator, error) {
-	left, err := e.potentialNodes(ctx, c, preemptor)
-	if err != nil {
-		return nil, err
-	}
+// drawSample returns random nodes where evictions may help, or nil if those would be all such nodes.
+func (d *deliberation) drawSample() map[*Node]bool {
+	e, c := d.firstPass, d.cluster
+	filters := sortFilters(e.filters())
+	left := e.potentialNodes(c, d.pod, filters.rules)
 	var demands []columnar.Demand
 	var beyond []demand
-	if sortFilters(e.filters()).resources && !c.follows(quotasChooseVictims) {
-		demands, beyond, _ = c.engine.demandsOf(preemptor, nil, nil)
+	if filters.resources && !c.follows(quotasChooseVictims) {
+		demands, beyond, _ = c.engine.demandsOf(d.pod, nil, nil)
 	}
 
 	// kube-scheduler counts only the nodes where it finds victims. Adding up requests rules out most of the others
@@ -49,55 +66,36 @@ func (e *Evaluator) restrictedToSample(ctx context.Context, c *Cluster, preempto
 	sample := make(map[*Node]bool, count)
 	for len(sample) < count && len(left) > 0 {
 		drawn := e.Sampling.start(len(left))
-		if c.placesOn(left[drawn], demands, beyond, ceiling(preemptor.Priority, e.AnyPriority), 1) > 0 {
+		if c.placesOn(left[drawn], demands, beyond, ceiling(d.pod.Priority, e.AnyPriority), 1) > 0 {
 			sample[c.nodes[left[drawn]]] = true
 		}
 		left[drawn] = left[0]
 		left = left[1:]
 	}
 	if len(left) == 0 {
-		return nil, nil
+		return nil
 	}
-	restricted := *e
-	restricted.Statuses = func(n *Node) (Status, bool) {
-		if sample[n] {
-			return Status{Code: Unschedulable}, true
-		}
-		return Status{Code: Unresolvable}, true
-	}
-	return &restricted, nil
+	return sample
 }
 
-// potentialNodes returns the indices of the nodes where evictions may help. It runs filters only if Statuses
-// does not know all nodes.
-func (e *Evaluator) potentialNodes(ctx context.Context, c *Cluster, preemptor *Pod) ([]int, error) {
-	if potential, known := e.knownPotentialNodes(c); known {
-		return potential, nil
-	}
-	q, err := e.firstPass(c).newQuery(c, preemptor, false)
-	if err != nil {
-		return nil, err
-	}
-	q.tenants = e.newArbiter(ctx, c, preemptor)
-	err = q.judgeAll(ctx)
-	return q.potential, err
-}
-
-func (e *Evaluator) knownPotentialNodes(c *Cluster) ([]int, bool) {
-	if e.Statuses == nil {
-		return nil, false
-	}
+// potentialNodes returns the indices of the nodes that neither Statuses nor a node filter rules out. Running the other
+// filters on every node would take far longer than the decision, so they are left to the search.
+func (e *Evaluator) potentialNodes(c *Cluster, preemptor *Pod, rules []nodeFilter) []int {
 	potential := make([]int, 0, len(c.nodes))
 	for i, n := range c.nodes {
-		status, known := e.Statuses(n)
-		if !known {
-			return nil, false
-		}
-		if status.Code != Unresolvable {
+		status, known := e.knownStatusOf(n)
+		refuses := func(rule nodeFilter) bool { return !rule.answer(preemptor, n).Fits() }
+		if known && status.Code != Unresolvable || !known && !slices.ContainsFunc(rules, refuses) {
 			potential = append(potential, i)
 		}
 	}
-	return potential, true
+	return potential
+}
+
+// isAsGood reports whether a candidate is as good as the decision that stands, apart from its start.
+func (d *deliberation) isAsGood(k *Candidate) bool {
+	was, p := &d.standing.Candidate, d.firstPass
+	return asCheap(k, was, p.ordersIn(d.cluster, d.pod)) && d.cluster.protectsAsMuch(k, was) && p.losses().harmsNoMore(k, was)
 }
 
 // harmsNoMore reports whether the sample's best does the workloads no more harm than the best of all nodes.
@@ -105,6 +103,7 @@ func (l *losses) harmsNoMore(sampled, best *Candidate) bool {
 	is, was := l.outagesBy(sampled.Victims), l.outagesBy(best.Victims)
 	depletesMore := func(from depletion) bool { return l.countDepleted(sampled, from) > l.countDepleted(best, from) }
 	return len(is) <= len(was) && highestPriority(is) <= highestPriority(was) &&
+		len(l.newlyLost(sampled.Victims)) <= len(l.newlyLost(best.Victims)) &&
 		len(l.uniqueAmong(sampled.Victims)) <= len(l.uniqueAmong(best.Victims)) &&
 		!depletesMore(depletesIntact) && !depletesMore(depletesDamaged)
 }
@@ -118,4 +117,40 @@ func (l *losses) countDepleted(k *Candidate, from depletion) int {
 		}
 	}
 	return len(depleted)
+}
+
+// wereEvicted reports whether all these pods are the victims of earlier decisions. A pod that terminates for another
+// reason is not, because it may hang for hours.
+func (l *losses) wereEvicted(pods []*Pod) bool {
+	return !slices.ContainsFunc(pods, func(p *Pod) bool { return p.Termination != TerminatingByPreemption && !l.lingering[p] })
+}
+
+func (l *losses) nodesWithEarlierVictims() map[*Node]bool {
+	c, nodes := l.cluster, make(map[*Node]bool)
+	for id := range c.leaving {
+		if c.pods.at(id).pod.Termination == TerminatingByPreemption {
+			nodes[c.slotOf(id).node] = true
+		}
+	}
+	for p := range l.lingering {
+		nodes[c.Node(p.NodeName)] = true
+	}
+	return nodes
+}
+
+// withChoiceOf returns the examination with the decision of a pass that has broken a tie. The other nodes keep their
+// reports, because they are still candidates.
+func (x *Examination) withChoiceOf(narrower *Examination) *Examination {
+	merged := *x
+	merged.Result, merged.Nodes, merged.Candidates = narrower.Result, slices.Clone(x.Nodes), nil
+	for i := range merged.Nodes {
+		n := &merged.Nodes[i]
+		if n.Node == narrower.Node {
+			*n = narrower.Nodes[i]
+		}
+		if n.Candidate != nil {
+			merged.Candidates = append(merged.Candidates, n.Candidate)
+		}
+	}
+	return &merged
 }
