@@ -314,6 +314,16 @@ func TestNilEntryIsAnError(t *testing.T) {
 	}
 }
 
+func TestNilEntryIsAnErrorForAGangThatReadsTheList(t *testing.T) {
+	for _, reads := range []bool{false, true} {
+		e := preemption.Evaluator{SpareLastReplicas: reads, RecentVictims: []*preemption.Pod{nil}, Sampling: tiesIn(1, 1)}
+		_, err := e.PreemptGroup(t.Context(), fixture.NewCluster(t, shop()), gangOf(1, 1000), nil)
+		if reads != (err != nil) || reads && !strings.Contains(err.Error(), "RecentVictims[0] is nil") {
+			t.Errorf("SpareLastReplicas is %t, and the error is %v", reads, err)
+		}
+	}
+}
+
 // web-2 costs nothing more if it is the recent victim itself. If it is the replacement, batch goes instead.
 func TestVictimWithoutUIDIsToldFromItsReplacement(t *testing.T) {
 	for name, c := range map[string]struct {
