@@ -3,6 +3,7 @@ package bursts
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -58,11 +59,7 @@ func TestLastReplicaGoesIfTheOthersCostTooMuch(t *testing.T) {
 		"twice the cost":       {costing(20), "search-2"},
 		"more than that":       {costing(21), "checkout"},
 		"a higher priority":    {func(s *preemption.ClusterState, _ *preemption.Evaluator) { s.Pods[3].Priority = -1 }, "checkout"},
-		"a PDB": {func(s *preemption.ClusterState, _ *preemption.Evaluator) {
-			labels := map[string]string{"app": "search"}
-			s.Pods[0].Labels, s.Pods[1].Labels = labels, labels
-			s.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "search", Selector: &preemption.Selector{MatchLabels: labels}}}
-		}, "checkout"},
+		"a PDB":                {func(s *preemption.ClusterState, _ *preemption.Evaluator) { protect(s, "search", 0) }, "checkout"},
 		"the other replica is a recent victim": {func(s *preemption.ClusterState, e *preemption.Evaluator) {
 			s.Nodes[0].Unschedulable, e.RecentVictims = true, s.Pods[:1]
 		}, "checkout"},
@@ -173,4 +170,42 @@ func TestTroubleInTheSecondDecision(t *testing.T) {
 			t.Errorf("%s with a context that ends: %v, %v", name, victims, err)
 		}
 	}
+}
+
+// Every service of several pods has a PDB that allows one eviction, so the default planner prefers the single pods.
+func TestGangTakesTheSpareReplicasThatPDBsAllow(t *testing.T) {
+	down := make(map[bool]int)
+	for seed := range uint64(40) {
+		state := burst{nodes: 40}.cluster(rand.New(rand.NewPCG(seed, 14)))
+		for owner, replicas := range countByOwner(state.Pods) {
+			if replicas > 1 {
+				protect(&state, owner.Name, 1)
+			}
+		}
+		c := fixture.NewCluster(t, state)
+		for _, spares := range []bool{false, true} {
+			e := preemption.Evaluator{SpareLastReplicas: spares}
+			r, err := e.PreemptGroup(t.Context(), c, gangOf(3, 1000), nil)
+			check(t, err)
+			down[spares] += len(newLastReplicas(c, nil).outages(r.Delete))
+			if r.Budgets != e.Budgets || preemption.CountViolations(r.Victims, state.DisruptionBudgets) > 0 {
+				t.Errorf("seed %d: %v are evicted under the policy %v", seed, r.Delete, r.Budgets)
+			}
+		}
+	}
+	if down[true] > 0 || down[false] < 10 {
+		t.Errorf("%d services go down with the rule, and %d without it", down[true], down[false])
+	}
+}
+
+// protect gives the pods of an owner a PDB.
+func protect(state *preemption.ClusterState, owner string, allowed int32) {
+	labels := map[string]string{"app": owner}
+	for _, p := range state.Pods {
+		if p.Owner.Name == owner {
+			p.Labels = labels
+		}
+	}
+	pdb := &preemption.PodDisruptionBudget{Name: owner, Allowed: allowed, Selector: &preemption.Selector{MatchLabels: labels}}
+	state.DisruptionBudgets = append(state.DisruptionBudgets, pdb)
 }
