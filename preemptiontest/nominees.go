@@ -9,10 +9,27 @@ import (
 
 // yielding returns a test for the nominees that give up their room and their quota.
 func (t *tenants) yielding() func(*preemption.Pod) bool {
-	stays := t.staying(t.gang.Members)
-	return func(p *preemption.Pod) bool {
-		return p.Queue == t.home && t.holdsAt(p) < t.gang.Priority && !stays(p) || t.borrowing[p.String()]
+	stays, yields := t.staying(t.gang.Members), map[string]bool{}
+	staying := t.left(nil)
+	var lower []*preemption.Pod
+	for _, p := range t.nominated {
+		if p.Queue == t.home && t.holdsAt(p) < t.gang.Priority {
+			lower = append(lower, p)
+		} else {
+			staying = append(staying, p)
+		}
 	}
+	for _, job := range t.jobsOf(lower) {
+		onceStarted := t.useBy(staying, job)
+		for _, p := range job {
+			if stays(p) && !t.borrows(t.home, []*preemption.Pod{p}, onceStarted) {
+				staying = append(staying, p)
+			} else {
+				yields[p.String()] = true
+			}
+		}
+	}
+	return func(p *preemption.Pod) bool { return yields[p.String()] || t.borrowing[p.String()] }
 }
 
 // holding returns the nominated pods that keep their place against a member.
@@ -46,24 +63,13 @@ func (t *tenants) findBorrowing() map[string]bool {
 	if !t.needsClaim() || !mayPreempt(t.gang) {
 		return borrowing
 	}
-	rest := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool {
+	foreign := slices.DeleteFunc(slices.Clone(t.nominated), func(p *preemption.Pod) bool {
 		return p.Queue == t.home || t.outside(p.Queue, t.holdsAt(p))
 	})
-	slices.SortFunc(rest, func(a, b *preemption.Pod) int {
-		byName := cmp.Or(cmp.Compare(a.UID, b.UID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-		return cmp.Or(cmp.Compare(t.holdsAt(b), t.holdsAt(a)), byName)
-	})
 	staying, everybody := t.left(nil), t.useBy(t.left(nil), t.nominated, members)
-	for len(rest) > 0 {
-		first := rest[0]
-		withFirst := func(p *preemption.Pod) bool {
-			return p == first ||
-				p.Group != "" && p.Group == first.Group && p.Namespace == first.Namespace && p.Queue == first.Queue
-		}
-		job := slices.DeleteFunc(slices.Clone(rest), func(p *preemption.Pod) bool { return !withFirst(p) })
-		rest = slices.DeleteFunc(rest, withFirst)
+	for _, job := range t.jobsOf(foreign) {
 		borrows := len(t.governed(job)) > 0 && !t.guaranteed(job, t.useBy(staying), members)
-		if !borrows || !t.claims(first.Queue, members, everybody) {
+		if !borrows || !t.claims(job[0].Queue, members, everybody) {
 			staying = append(staying, job...)
 			continue
 		}
@@ -72,6 +78,26 @@ func (t *tenants) findBorrowing() map[string]bool {
 		}
 	}
 	return borrowing
+}
+
+// jobsOf gathers the nominees of each group, the most important first.
+func (t *tenants) jobsOf(nominees []*preemption.Pod) (jobs [][]*preemption.Pod) {
+	rest := slices.Clone(nominees)
+	slices.SortFunc(rest, func(a, b *preemption.Pod) int {
+		byName := cmp.Or(cmp.Compare(a.UID, b.UID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(t.holdsAt(b), t.holdsAt(a)), byName)
+	})
+	for len(rest) > 0 {
+		first := rest[0]
+		withFirst := func(p *preemption.Pod) bool {
+			return p == first ||
+				p.Group != "" && p.Group == first.Group && p.Namespace == first.Namespace && p.Queue == first.Queue
+		}
+		job := slices.DeleteFunc(slices.Clone(rest), func(p *preemption.Pod) bool { return !withFirst(p) })
+		rest = slices.DeleteFunc(rest, withFirst)
+		jobs = append(jobs, job)
+	}
+	return jobs
 }
 
 func mayPreempt(g *preemption.Gang) bool {

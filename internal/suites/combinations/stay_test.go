@@ -1,6 +1,7 @@
 package combinations
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -106,5 +107,30 @@ func TestPodWithoutAGPUSparesItsTeamsGuaranteedPods(t *testing.T) {
 	for _, guarantee := range list(gpus(4), size(8, 96)) {
 		s.Queues = list(queue("ads", guarantee))
 		wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), urgent), "train")
+	}
+}
+
+// The urgent pod would borrow in any case, and can only have a2. It gets that node from a nominee exactly if it could
+// evict that pod once all nominees ran.
+func TestStayRuleProtectsNoNomineeThatWouldBorrow(t *testing.T) {
+	batch := func() *preemption.Pod { return nominee("batch", "ads", "a2", 0, gpus(2)) }
+	for name, all := range map[string][]*preemption.Pod{
+		"beside a running pod":    list(batch(), pod("other", "ads", "a1", 1000, gpus(2))),
+		"beside a higher nominee": list(batch(), nominee("other", "ads", "a1", 1000, gpus(2))),
+		"beside a lower nominee":  list(batch(), nominee("other", "ads", "a1", 50, gpus(2))),
+		"beside its own group":    inGroup("job", batch(), nominee("other", "ads", "a1", 0, gpus(2))),
+	} {
+		for guarantee, want := range map[int64]preemption.Outcome{3: preemption.OutcomeFits, 4: preemption.OutcomeUnhelpful} {
+			s := state{
+				Nodes: list(node("a1", gpus(2)), node("a2", gpus(8))), Pods: all,
+				Queues: list(queue("ads", gpus(guarantee))), PodGroups: list(group("job", 0)),
+			}
+			urgent := pod("urgent", "ads", "", 100, gpus(8))
+			askEveryWay(t, byDefault, cluster(t, s), urgent)
+			r, err := byDefault.Preempt(t.Context(), cluster(t, s), urgent)
+			if err != nil || r.Outcome != want || want == preemption.OutcomeFits && !slices.Contains(r.ClearNominations, all[0]) {
+				t.Errorf("%s, with a guarantee of %d: got %+v and %v, want %s", name, guarantee, r, err, want)
+			}
+		}
 	}
 }
