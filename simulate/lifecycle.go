@@ -67,12 +67,11 @@ func (s *Simulation) bind(l *life, node string) error {
 	if released || s.evaluator.Filters != nil || s.needNeighbours {
 		s.wake() // its claim on another node is gone, or a filter may like the new neighbour
 	}
-	s.start(l)
-	return nil
+	return s.start(l)
 }
 
 // start makes a bound pod healthy, at once or after its delay, unless it has an obstacle.
-func (s *Simulation) start(l *life) {
+func (s *Simulation) start(l *life) error {
 	p := s.cluster.Pod(l.pod.Namespace, l.pod.Name)
 	if hook := s.world.Hooks.Obstacle; hook != nil {
 		before := l.obstacle
@@ -82,7 +81,7 @@ func (s *Simulation) start(l *life) {
 			if l.obstacle != before {
 				s.note(Event{Kind: Waits, Pod: l.pod, Node: l.node, Reason: l.obstacle})
 			}
-			return
+			return nil
 		}
 	}
 	delay := time.Duration(0)
@@ -90,27 +89,42 @@ func (s *Simulation) start(l *life) {
 		delay = s.world.Healthy(p)
 	}
 	if delay <= 0 {
-		s.setHealth(l, true)
-		return
+		return s.becomeReady(l)
 	}
 	l.end = &item{at: s.now + delay, moment: momentHealthy, name: l.pod.String(), do: func() error {
 		l.end = nil
 		s.note(Event{Kind: Healthy, Pod: l.pod, Node: l.node})
-		s.setHealth(l, true)
-		return nil
+		return s.becomeReady(l)
 	}}
 	s.agenda.add(l.end)
+	return nil
+}
+
+// becomeReady makes a pod healthy, and lets the scheduler see that.
+func (s *Simulation) becomeReady(l *life) error {
+	s.setHealth(l, true)
+	p := s.cluster.Pod(l.pod.Namespace, l.pod.Name)
+	if !p.NotReady {
+		return nil
+	}
+	ready := *p
+	ready.NotReady = false
+	return s.cluster.UpdatePod(&ready)
 }
 
 // retryStarts starts the bound pods whose obstacles are gone.
-func (s *Simulation) retryStarts() {
+func (s *Simulation) retryStarts() error {
 	waiting := s.obstructed
 	s.obstructed = nil
 	for _, l := range waiting {
-		if l.phase == phaseBound {
-			s.start(l)
+		if l.phase != phaseBound {
+			continue
+		}
+		if err := s.start(l); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // terminate lets a pod go when its grace period is over, and creates what comes
@@ -164,8 +178,7 @@ func (s *Simulation) remove(l *life) error {
 			return err
 		}
 	}
-	s.retryStarts()
-	return nil
+	return s.retryStarts()
 }
 
 // depart ends a line: its pod goes at once, pending or bound, and no other comes.

@@ -144,7 +144,9 @@ func (s *Simulation) populate() error {
 		case p.Termination != preemption.NotTerminating:
 			s.terminating(p)
 		default:
-			s.countBound(p)
+			if err := s.countBound(p); err != nil {
+				return err
+			}
 		}
 	}
 
@@ -193,7 +195,7 @@ func (s *Simulation) outside(at time.Duration, p *preemption.Pod, rank int32, do
 }
 
 // countBound counts a pod that is bound at the start.
-func (s *Simulation) countBound(p *preemption.Pod) {
+func (s *Simulation) countBound(p *preemption.Pod) error {
 	if g := s.gangOf(p); g != nil {
 		g.bound, g.node = g.bound+1, p.NodeName
 	}
@@ -209,8 +211,9 @@ func (s *Simulation) countBound(p *preemption.Pod) {
 	case condition&Failing != 0:
 		s.setHealth(s.life(p), false)
 	case condition&Starting != 0:
-		s.start(s.life(p))
+		return s.start(s.life(p))
 	}
+	return nil
 }
 
 // terminating takes over a pod that is on its way out at the start. What was

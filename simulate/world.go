@@ -42,7 +42,7 @@ type World struct {
 	// Recreate says what becomes of a pod that was evicted. Nil is [Recreate].
 	Recreate func(original, evicted *preemption.Pod, life int) Recreation
 	// Healthy says how long a pod takes from being placed until it is healthy. Nil
-	// is no time at all.
+	// is no time at all. A pod that was created with NotReady keeps that mark until then.
 	Healthy func(p *preemption.Pod) time.Duration
 	// Budgets are disruption budgets of which it is known what their owners want, so
 	// that what they allow follows the healthy pods. Each takes the place of the
