@@ -130,7 +130,7 @@ func TestPod(t *testing.T) {
 		Tolerations:  []preemption.Toleration{{Key: "k", Operator: preemption.TolerationExists, Effect: preemption.NoExecute}},
 		NodeName:     "n1", NominatedNode: "n2", Start: start.Time, Group: "g",
 		Termination: preemption.TerminatingByPreemption, GracePeriod: 5 * time.Second, TerminatesAt: start.Time,
-		Owner: preemption.Owner{Kind: "ReplicaSet", Name: "web-7d9"}, Object: p,
+		Owner: preemption.Owner{Kind: "ReplicaSet", Name: "web-7d9"}, NotReady: true, Object: p,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("Pod (-want +got):\n%s", diff)

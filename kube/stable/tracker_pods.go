@@ -37,6 +37,9 @@ func (t *Tracker) syncPod(k key) error {
 	node := cmp.Or(assumed, o.Spec.NodeName)
 	put := func(p *preemption.Pod, group *preemption.PodGroup) error {
 		p.NodeName = node
+		if assumed != "" {
+			p.NotReady = true // it has not even reached its kubelet
+		}
 		if committed {
 			p.Termination = preemption.TerminatingByPreemption
 		}
