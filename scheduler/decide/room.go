@@ -95,7 +95,7 @@ func (d *Decider) madeRoom(p *preemptor, nodes ...string) {
 		}
 	}
 	p.room = made
-	d.cleared.note(nodes...)
+	d.noteCleared(p, nodes)
 }
 
 // makeRoom takes note of a round that begins under a policy.
@@ -115,7 +115,7 @@ func (r *round) makeRoom() {
 		made.victims[victim.UID] = victim
 	}
 	p.room = made
-	r.d.cleared.note(nodes...)
+	r.d.noteCleared(p, nodes)
 }
 
 // checkRoom starts a back-off if the room has been refilled: the preemptor would fit without its
@@ -155,7 +155,7 @@ func (d *Decider) backOffAfterRefill(ctx context.Context, p *preemptor, r *room,
 	own := p.turn().pods[0]
 	if i := slices.IndexFunc(newcomers, func(pod *v1.Pod) bool { return d.foreign(pod, own) }); i >= 0 {
 		taker := newcomers[i]
-		d.refills.note(taker.Spec.NodeName)
+		d.refills.note(refill{node: taker.Spec.NodeName})
 		d.policy.Reports.roomTaken()
 		klog.FromContext(ctx).Info("Another scheduler has taken a preemptor's room", "pod", klog.KObj(taker))
 		p.backOff(afterRoomTaken, time.Now(), fmt.Sprintf("a pod of scheduler %s has taken the room that was made on node %s. "+

@@ -90,6 +90,25 @@ var situations = []situation{
 		p.addYoungest(1, workload{kind: "ReplicaSet"})
 		p.nodes[0].rejects, p.retryDelay = true, 20*time.Second
 	}},
+	// The first preemptor is rejected and does not return. The next, of another workload, takes an equally cheap node.
+	{name: "kubelet-rejected-another", preemptors: 1, within: time.Minute, evictions: 2, losses: 1, prepare: func(p *play) {
+		p.addYoungest(1, workload{nodeSelector: p.nodes[0].labels})
+		p.addOldPod(&workload{name: "old", milliCPU: nodeCPU, graceSeconds: shortGrace, scheduler: v1.DefaultSchedulerName}, p.nodes[1], time.Hour)
+		p.nodes[0].rejects, p.retryDelay = true, time.Hour
+		p.addForbidden().nodeSelector = p.nodes[0].labels
+	}},
+	// Here the other nodes have only victims of a higher priority.
+	{name: "forbidden-once", preemptors: 1, within: time.Minute, evictions: 2, onlyYoung: true, prepare: func(p *play) {
+		p.addYoungest(1, workload{kind: "ReplicaSet"})
+		p.addForbidden()
+		p.retryDelay = time.Hour
+	}},
+	// The forbidden pod keeps returning, while three other preemptors come and go.
+	{name: "forbidden-again", preemptors: 3, inSequence: true, within: time.Minute, evictions: 8, onlyYoung: true, prepare: func(p *play) {
+		p.addYoungest(3, workload{kind: "ReplicaSet"})
+		p.addForbidden()
+		p.retryDelay = 15 * time.Second
+	}},
 	{name: "refilled", preemptors: 1, within: 3 * time.Minute, evictions: 4, prepare: func(p *play) {
 		p.addForeign(3)
 		p.earlyRefill = true
@@ -141,6 +160,14 @@ func (p *play) addForeign(pods int) {
 		w := &workload{name: "on-" + n.name, milliCPU: nodeCPU, graceSeconds: shortGrace, scheduler: secondScheduler, nodeSelector: n.labels}
 		p.addOldPod(w, n, time.Duration(1+i)*time.Minute)
 	}
+}
+
+// addForbidden adds a preemptor that every kubelet rejects. It arrives before the others.
+func (p *play) addForbidden() *workload {
+	w := &workload{name: "tuner", kind: "Job", priority: preemptorPriority, milliCPU: nodeCPU,
+		scheduler: v1.DefaultSchedulerName, forbidden: true}
+	p.after(time.Second, func() { p.addPod(w) })
+	return w
 }
 
 // refuse has every request that would remove a pod of the workload fail after a delay.
