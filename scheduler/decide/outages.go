@@ -1,8 +1,10 @@
 package decide
 
 import (
+	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -13,31 +15,63 @@ import (
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
 	"example.com/preemption"
-	"example.com/preemption/kube/stable"
+	"example.com/preemption/kube"
 )
 
 // The library applies SpareLastReplicas within one decision. This file applies it between two: when a
 // preemption is resumed or may move, and when a shadow policy is compared with kube-scheduler's choice.
+// TestHarmAgreesWithTheLibrary keeps the two in step.
 
-// A harm has the highest priorities at which victims are no spare replicas.
+// noPriority is below the priority of every pod.
+const noPriority = math.MinInt64
+
+// A harm is what a decision's new victims do to their workloads. Each list has priorities, the highest first.
 type harm struct {
-	outage   int64 // of a pod without an owner, or a replica whose workload loses all
-	notSpare int64 // of those, and of any other pod that is no replica
+	victims  []int32
+	outages  []int32 // of each pod without an owner, and of each workload that stops serving
+	notSpare []int32 // of those, and of each other pod that is no replica
+	unique   []int32
 }
 
-// avoids reports whether only spare replicas are evicted from the priority of the other's outage upwards.
-func (h harm) avoids(other harm) bool { return h.notSpare < other.outage }
+func highest(priorities []int32) int64 {
+	if len(priorities) == 0 {
+		return noPriority
+	}
+	return int64(priorities[0])
+}
 
-// spares reports whether a choice avoids the other's outage within the limits of the rule.
+// avoids reports whether spare replicas take the place of the other's worst outage, or of its unique pods.
+func (h harm) avoids(other harm) bool {
+	if len(other.outages) > 0 && h.substitutesFrom(other.outages[0], other) {
+		return true
+	}
+	if len(other.unique) == 0 {
+		return false
+	}
+	lowest := slices.Min(other.unique)
+	return highest(h.unique) < int64(lowest) && h.substitutesFrom(lowest, other) && slices.Compare(h.outages, other.outages) <= 0
+}
+
+// substitutesFrom reports whether only spare replicas are evicted from a spared pod's priority upwards. A pod of
+// negative priority is often a placeholder, so it is not worth more victims of a higher one.
+func (h harm) substitutesFrom(spared int32, other harm) bool {
+	return highest(h.notSpare) < int64(spared) && (spared >= 0 || h.victimsAbove(spared) <= other.victimsAbove(spared))
+}
+
+func (h harm) victimsAbove(priority int32) int {
+	return sort.Search(len(h.victims), func(i int) bool { return h.victims[i] <= priority })
+}
+
+// spares reports whether a choice avoids the other's harm within the limits of the rule.
 func (c cost) spares(other cost) bool {
 	return c.harm.avoids(other.harm) && c.violations <= other.violations && c.priority <= other.priority && c.victims <= 2*other.victims
 }
 
 // harmBy reads the informer, so it may be called outside the scheduling cycle. Without the rule, all victims
 // do the same harm.
-func (d *Decider) harmBy(victims []*v1.Pod) harm {
+func (d *Decider) harmBy(victims []*v1.Pod) (h harm) {
 	if !d.policy.SpareLastReplicas {
-		return harm{}
+		return h
 	}
 	lost := sets.New[types.UID]()
 	for _, pod := range d.siblings.recent.list() {
@@ -46,25 +80,67 @@ func (d *Decider) harmBy(victims []*v1.Pod) harm {
 	victims = slices.DeleteFunc(slices.Clone(victims), func(pod *v1.Pod) bool { return terminating(pod) || lost.Has(pod.UID) })
 	lost.Insert(uidsOf(victims)...)
 
-	h := harm{math.MinInt64, math.MinInt64}
-	for _, pod := range victims {
-		priority := int64(corev1helpers.PodPriority(pod))
-		switch {
-		case ownerOf(pod) == preemption.Owner{}, isReplica(pod) && !d.keepsReplica(pod, lost):
-			h.outage, h.notSpare = max(h.outage, priority), max(h.notSpare, priority)
-		case !isReplica(pod):
-			h.notSpare = max(h.notSpare, priority)
+	evicted := map[workloadID][]*preemption.Pod{}
+	for _, object := range victims {
+		pod := convertForHarm(object)
+		h.victims = append(h.victims, pod.Priority)
+		if pod.Unique {
+			h.unique = append(h.unique, pod.Priority)
 		}
+		switch {
+		case pod.Owner == preemption.Owner{}:
+			h.outages = append(h.outages, pod.Priority)
+		case isReplica(pod):
+			w := workloadOf(object)
+			evicted[w] = append(evicted[w], pod)
+		default:
+			h.notSpare = append(h.notSpare, pod.Priority)
+		}
+	}
+	for _, replicas := range evicted {
+		if last := slices.MinFunc(replicas, readyAndOldFirst); !d.keepsReplica(last, lost) {
+			h.outages = append(h.outages, last.Priority)
+		}
+	}
+	h.notSpare = append(h.notSpare, h.outages...)
+	for _, priorities := range [][]int32{h.victims, h.outages, h.notSpare, h.unique} {
+		slices.Sort(priorities)
+		slices.Reverse(priorities)
 	}
 	return h
 }
 
-// keepsReplica reports whether the victim's workload has a running replica that is not lost.
-func (d *Decider) keepsReplica(victim *v1.Pod, lost sets.Set[types.UID]) bool {
-	pods, _ := d.state.lister.Pods(victim.Namespace).List(labels.Everything()) // listers of informers do not fail
-	owner := ownerOf(victim)
-	return slices.ContainsFunc(pods, func(pod *v1.Pod) bool {
-		return ownerOf(pod) == owner && isReplica(pod) && pod.Spec.NodeName != "" && running(pod) && !lost.Has(pod.UID)
+// convertForHarm leaves out the requests. A pod that cannot be converted gets no owner, so it is never spare.
+func convertForHarm(object *v1.Pod) *preemption.Pod {
+	pod, err := kube.PodRequesting(object, nil, nil)
+	if err != nil {
+		return &preemption.Pod{Priority: corev1helpers.PodPriority(object)}
+	}
+	return pod
+}
+
+// readyAndOldFirst begins with the replica that the library would keep.
+func readyAndOldFirst(a, b *preemption.Pod) int {
+	rank := func(late bool) int {
+		if late {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(rank(a.NotReady)-rank(b.NotReady), rank(a.Start.IsZero())-rank(b.Start.IsZero()),
+		a.Start.Compare(b.Start), cmp.Compare(a.Name, b.Name))
+}
+
+// keepsReplica reports whether the victim's workload has a running replica that is not lost. If the victim is
+// ready, that replica has to be ready too.
+func (d *Decider) keepsReplica(victim *preemption.Pod, lost sets.Set[types.UID]) bool {
+	objects, _ := d.state.lister.Pods(victim.Namespace).List(labels.Everything()) // listers of informers do not fail
+	return slices.ContainsFunc(objects, func(object *v1.Pod) bool {
+		if ownerOf(object) != victim.Owner || object.Spec.NodeName == "" || terminating(object) || lost.Has(object.UID) {
+			return false
+		}
+		pod := convertForHarm(object)
+		return isReplica(pod) && (victim.NotReady || !pod.NotReady)
 	})
 }
 
@@ -75,12 +151,11 @@ func ownerOf(pod *v1.Pod) preemption.Owner {
 	return preemption.Owner{}
 }
 
-func isReplica(pod *v1.Pod) bool {
-	owner := ownerOf(pod)
-	return owner != preemption.Owner{} && !strings.HasSuffix(owner.Kind, "Job") && !stable.Pinned(pod)
+func isReplica(pod *preemption.Pod) bool {
+	return pod.Owner != preemption.Owner{} && !strings.HasSuffix(pod.Owner.Kind, "Job") && !pod.Pinned()
 }
 
-// keepSparing returns the rest of the planned victims if a resumed decision would cause an outage that they
+// keepSparing returns the rest of the planned victims if a resumed decision would do a harm that they
 // avoid. Four spare replicas may replace two victims, but after one eviction three could not replace one.
 func (a *attempt) keepSparing(e preemption.Evaluator, best *preemption.Result) (*preemption.Result, error) {
 	planned := a.turn.preemptor.room

@@ -51,7 +51,7 @@ type comparison struct {
 	guard  *guard // nil if the policy is upstream's
 	intent Decision
 	now    time.Time
-	spares bool // the policy's victims avoid an outage
+	spares bool // the policy's victims avoid an outage, or spare unique pods
 }
 
 func (d *Decider) compareWithIntent(p *preemptor, g *guard, victims []*v1.Pod) *comparison {

@@ -17,7 +17,7 @@ func ownedBy(kind, name string, p *v1.Pod) *v1.Pod {
 	return p
 }
 
-// replicas returns pods of a service that share so much of a node.
+// replicas returns n pods of a service on one node. The cpu is what they request together.
 func replicas(service, on string, n int, cpu, start int64) (pods []*v1.Pod) {
 	for i := range n {
 		pods = append(pods, ownedBy("ReplicaSet", service, pod(fmt.Sprint(service, "-", on, "-", i), on, 10, cpu/int64(n), start)))
@@ -25,7 +25,7 @@ func replicas(service, on string, n int, cpu, start int64) (pods []*v1.Pod) {
 	return pods
 }
 
-// services gives each entry a node, and has the earlier ones start later.
+// services fills one node for each name with a pod of that service. The first pod is the youngest.
 func services(args Args, names ...string) setup {
 	s := setup{args: args}
 	for i, name := range names {
@@ -35,7 +35,7 @@ func services(args Args, names ...string) setup {
 	return s
 }
 
-// The snapshot shows none of the evictions.
+// Three preemptors are decided before the snapshot shows any victim as terminating.
 func TestLastReplicasGoLastInABurst(t *testing.T) {
 	for _, more := range []string{"", "crossCheck: Full", "nodes: Sample", "nodes: Sample, crossCheck: Full",
 		"budgets: Respected, victims: Best, sparePinned: true", "budgets: Exact, evictInTurn: 1m, minRunTime: 1m"} {
@@ -57,7 +57,7 @@ func TestLastReplicasGoLastInABurst(t *testing.T) {
 	}
 }
 
-// The pods tie by kube-scheduler's criteria, and it keeps the one that is named.
+// The two pods on n1 are equally good victims for kube-scheduler, so MoreImportantVictim tells it which to keep.
 func TestLastReplicasInShadowMode(t *testing.T) {
 	for _, c := range []struct{ kept, evicted, result string }{
 		{"search-n1-0", "checkout-n1-0", "other_victims"},
@@ -119,4 +119,26 @@ func TestInterruptedEvictionsStillSpareTheLastReplica(t *testing.T) {
 			t.Errorf("evicted %v, want four replicas of search", evicted)
 		}
 	})
+}
+
+// The youngest pod is a replica of web. It changes after the plugin has built its cluster for another preemptor.
+func TestChangedAnnotationOrReadinessReachesTheDecision(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*v1.Pod)
+		want   string
+	}{
+		"no change":          {func(*v1.Pod) {}, "n1"},
+		"unique":             {func(p *v1.Pod) { p.Annotations = map[string]string{"karpenter.sh/do-not-disrupt": "true"} }, "n2"},
+		"the only ready pod": {func(p *v1.Pod) { ready(p, "web") }, "n2"},
+	} {
+		s := services(Args{SpareLastReplicas: true}, "web", "search", "search", "web")
+		b := newPolicyBench(t, s)
+		b.wantEvicts(pod("lowest", "", 1, 2000, 0), "")
+		s.pods[0] = s.pods[0].DeepCopy()
+		c.change(s.pods[0])
+		b.replacePods(s.nodes, s.pods...)
+		if got, status := b.schedule(urgent("a")); got != c.want {
+			t.Errorf("%s: node %q (%v), want %s", name, got, status, c.want)
+		}
+	}
 }
