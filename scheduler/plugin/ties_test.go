@@ -224,3 +224,49 @@ func TestDeniedPodDrawsAgainAfterASecond(t *testing.T) {
 		}
 	})
 }
+
+// Each victim makes room for eight preemptors. The snapshot never shows that it is terminating.
+func TestSmallPodsShareTheRoomOfASampledVictim(t *testing.T) {
+	for with, args := range map[string]Args{"default": {}, "policy": {Budgets: BudgetsRespected}, "last replicas": {SpareLastReplicas: true}} {
+		for victims, change := range map[string]func(*v1.Pod){
+			"replicas":  func(*v1.Pod) {},
+			"jobs":      func(p *v1.Pod) { ownedBy("Job", p.Name, p) },
+			"bare pods": func(p *v1.Pod) { p.OwnerReferences = nil },
+		} {
+			t.Run(with+"/"+victims, func(t *testing.T) {
+				s := tied(t, args)
+				for _, p := range s.pods {
+					change(p)
+				}
+				b := newPolicyBench(t, s)
+				for i := range 32 {
+					if node, status := b.schedule(pod(fmt.Sprint("small", i), "", 100, 250, 0)); node == "" {
+						t.Fatalf("preemptor %d gets no node: %v", i, status)
+					}
+				}
+				if evicted := slices.Compact(b.deleted()); len(evicted) != 4 {
+					t.Errorf("evicted %v, want four pods", evicted)
+				}
+				b.wantAgreement()
+			})
+		}
+	}
+}
+
+// The pod's evictions on the node of the oldest pod have failed, and it is still nominated there.
+func TestNominationOfAFailedRoundDoesNotPreventANewDraw(t *testing.T) {
+	for _, args := range []Args{{}, {Budgets: BudgetsRespected}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := tied(t, args)
+			own := s.nodes[299].Name
+			b := newPolicyBench(t, setup{args: args, nodes: s.nodes[299:], pods: s.pods[299:]})
+			b.admit(func(pod string) error { return map[string]error{"web-299": errDenied}[pod] })
+			b.schedule(urgent("a"))
+			b.replacePods(s.nodes, s.pods...)
+			time.Sleep(time.Second)
+			if node, status := b.schedule(nominatedTo(own, urgent("a"))); node == own || !status.IsSuccess() {
+				t.Errorf("budgets %q: node %q (%v), want another than %s", args.Budgets, node, status, own)
+			}
+		})
+	}
+}
