@@ -153,7 +153,8 @@ func preemptors(ctx context.Context, s *situation.Situation, e *explanation.Evic
 	if err != nil {
 		return err
 	}
-	hasPod := func(v *preemption.Victim) bool { return slices.Contains(v.Pods, pod) }
+	isPod := func(p *preemption.Pod) bool { return p.Object == pod.Object } // a change of readiness makes a copy
+	hasPod := func(v *preemption.Victim) bool { return slices.ContainsFunc(v.Pods, isPod) }
 	m.Observe = func(d simulate.Decision) error {
 		p := d.Pods[0]
 		x := explanation.Preemptor{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Would: slices.ContainsFunc(d.Victims(), hasPod)}

@@ -45,10 +45,29 @@ func (m *Model) disturbNodes() error {
 	}
 	if len(s.Failed) > 0 {
 		s.Note("failed nodes are tainted at the start; a real cluster takes about a minute to notice, and limits the rate at which it taints nodes")
+		if err := m.markFailedPods(); err != nil {
+			return err
+		}
 	}
 	if len(s.Drained)+len(s.Failed) > 0 {
 		s.NoteMissingBudgets()
 		return s.Contents.Require("poddisruptionbudgets")
+	}
+	return nil
+}
+
+// markFailedPods makes the pods of failed nodes unready, as the node controller does.
+func (m *Model) markFailedPods() error {
+	m.Cluster = m.Cluster.Clone()
+	for _, p := range m.Cluster.State().Pods {
+		if !m.situation.Failed[p.NodeName] {
+			continue
+		}
+		unready := *p
+		unready.NotReady = true
+		if err := m.Cluster.UpdatePod(&unready); err != nil {
+			return err
+		}
 	}
 	return nil
 }

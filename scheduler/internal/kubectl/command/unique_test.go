@@ -1,0 +1,38 @@
+package command
+
+import (
+	"strings"
+	"testing"
+)
+
+func readyDoc(pod string) string {
+	return strings.TrimSuffix(pod, "}\n") + `, status: {conditions: [{type: Ready, status: "True"}]}}` + "\n"
+}
+
+func withMetadata(object, field string) string {
+	return strings.Replace(object, "metadata: {", "metadata: {"+field+", ", 1)
+}
+
+// filledBy returns a node that one ready pod of the workload fills.
+func filledBy(workload, kind, node string) string {
+	return readyDoc(podDoc(workload+"-"+node, kind, node, 1, 4, "")) + nodeDoc(node)
+}
+
+// The first of the equally good nodes has a pod of web. The last two have the replicas of search.
+func TestUniqueAndUnreadyPodsAreReadFromTheInput(t *testing.T) {
+	const keep = `annotations: {karpenter.sh/do-not-disrupt: "true"}`
+	on := withPluginArgs(t, "spareLastReplicas: true")
+	first := filledBy("web", "Deployment", "a1")
+	second := readyDoc(podDoc("web-b1", "Deployment", "b1", 500, 4, "")) + nodeDoc("b1")
+	rest := filledBy("search", "Deployment", "c1") + filledBy("search", "Deployment", "d1") + podDoc("p", "Job", "", 100, 4, "")
+	for _, question := range []string{"explain p" + on, "simulate" + on} {
+		runCases(t, []commandCase{
+			{"a spare replica", first + second + rest, "", question, 0, "^pod/web-a1\n"},
+			{"annotated", withMetadata(first, keep) + second + rest, "", question, 0, "^pod/search-c1\n"},
+			{"a workflow", strings.ReplaceAll(first+second, "ReplicaSet", "Workflow") + rest, "", question, 0, "^pod/search-c1\n"},
+			{"the only ready pod", first + strings.Replace(second, `"True"`, `"False"`, 1) + rest, "", question, 0, "^pod/search-c1\n"},
+		})
+	}
+	failing := first + readyDoc(podDoc("web-b1", "Deployment", "b1", 1, 4, "tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute}]")) + nodeDoc("b1") + rest
+	runCases(t, []commandCase{{"the other's node fails", failing, "", `explain p --what-if "node b1=fail"` + on, 0, "^pod/search-c1\n"}})
+}
