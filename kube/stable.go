@@ -10,7 +10,7 @@ import (
 	"example.com/preemption/kube/stable"
 )
 
-// This file has what is the same as in package stable, where it is documented in full.
+// The names in this file only forward to package stable, which has their full documentation.
 
 // PriorityClasses resolves the priority of pods and groups that only name a class.
 type PriorityClasses stable.PriorityClasses
