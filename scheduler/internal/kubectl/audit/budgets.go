@@ -16,6 +16,7 @@ import (
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 )
 
 // long is how long a budget may be without what it asks for before it is told of.
@@ -40,8 +41,21 @@ var budgetChecks = []check{
 		fix: "allow a disruption (maxUnavailable: 1, or a minAvailable below the number of replicas), and raise the priority of what must not go",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, b := range a.shownBudgets() {
-				if why := neverAllows(b, len(a.covered[b])); why != "" && len(a.covered[b]) > 0 {
+				if why := neverAllows(b, len(a.covered[b])); why != "" && len(a.covered[b]) > 0 && !a.guardsPrimary(b) {
 					found(fmt.Sprintf("budget %s can never allow a disruption: %s", budgetName(b), why), budget(b))
+				}
+			}
+		},
+	},
+	{
+		id: "budget-awaits-switchover", severity: explanation.SeverityInfo,
+		why: "a drain of that pod's node depends on a switchover: it waits until an operator has given the pod's role to another",
+		fix: "check that an operator switches over when the node is drained, as CloudNativePG does; if none does, allow a disruption",
+		look: func(a *auditor, found func(string, ...string)) {
+			for _, b := range a.shownBudgets() {
+				if a.guardsPrimary(b) && neverAllows(b, 1) != "" {
+					found(fmt.Sprintf("budget %s allows no disruption of its only pod %s, whose controller has another ready pod",
+						budgetName(b), a.covered[b][0].Name), budget(b))
 				}
 			}
 		},
@@ -143,6 +157,16 @@ var budgetChecks = []check{
 			}
 		},
 	},
+}
+
+// guardsPrimary reports whether a PDB covers a single pod that has a standby.
+func (a *auditor) guardsPrimary(b *policyv1.PodDisruptionBudget) bool {
+	if len(a.covered[b]) != 1 {
+		return false
+	}
+	primary := a.covered[b][0]
+	owner := metav1.GetControllerOfNoCopy(primary)
+	return owner != nil && workload.HasStandby(primary, a.siblings[controllerKey(primary.Namespace, owner)])
 }
 
 // coversNothing reports whether a PDB selects neither a pod nor a template.

@@ -81,6 +81,7 @@ func TestOutput(t *testing.T) {
 		{"who-none.txt", ExitYes, []string{"who", "--example"}},
 		{"audit.txt", ExitNo, []string{"audit", "-f", "testdata/audit.yaml"}},
 		{"audit-wide.txt", ExitNo, []string{"audit", "-f", "testdata/audit.yaml", "-n", "batch", "-o", "wide"}},
+		{"audit-primary.json", ExitYes, []string{"audit", "-f", "testdata/audit-primary.yaml", "-o", "json"}},
 		{"audit.json", ExitNo, []string{"audit", "-f", "testdata/audit.yaml", "-o", "json"}},
 		{"audit-default.json", ExitYes, []string{"audit", "-f", "testdata/audit-default.yaml", "-o", "json"}},
 		{"can-evict.txt", ExitNo, []string{"can-evict", "search-2", "--example"}},

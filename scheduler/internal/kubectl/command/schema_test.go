@@ -166,7 +166,7 @@ func TestFindingsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	var cases strings.Builder
-	for _, file := range []string{"testdata/audit.json", "testdata/audit-default.json"} {
+	for _, file := range []string{"testdata/audit.json", "testdata/audit-default.json", "testdata/audit-primary.json"} {
 		data, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

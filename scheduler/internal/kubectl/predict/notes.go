@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"example.com/preemption"
+	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/kubectl/workload"
 	"example.com/preemption/simulate"
 )
 
@@ -82,11 +85,29 @@ func (m *Model) noteUncertain(r *simulate.Report) {
 		s.Note("no ResourceQuotas in the input: new pods are admitted as if there were none")
 	}
 	m.noteObjectCounts()
+	for _, blocked := range r.Blocked {
+		m.noteSwitchover(blocked)
+	}
 	if contended(r) || len(r.Refusals)+len(r.Blocked) > 0 {
 		s.NoteOmitted()
 	}
 	if n := len(m.LeftOut); n > 0 {
 		s.Note("pods that are not tried, and may evict others once they are: %d (such as %s: %s)", n, m.LeftOut[0], s.NotTried(m.LeftOut[0]))
+	}
+}
+
+// noteSwitchover says so if the PDB that blocks a drain may only be guarding a database's primary.
+func (m *Model) noteSwitchover(blocked simulate.Blocked) {
+	if len(blocked.Budgets) != 1 {
+		return
+	}
+	s, b, primary := m.situation, blocked.Budgets[0], blocked.Pod
+	coversAnother := slices.ContainsFunc(s.State.Pods, func(p *preemption.Pod) bool {
+		return p.Namespace == b.Namespace && p.Name != primary.Name && b.Selector.Matches(p.Labels)
+	})
+	if !coversAnother && workload.HasStandby(kube.PodOf(primary), s.Contents.Cluster.Pods) {
+		s.Note("PDB %s covers only %s, whose controller has another ready pod: "+
+			"the drain depends on a switchover by an operator, which is not modelled", b, primary)
 	}
 }
 
