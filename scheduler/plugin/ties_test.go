@@ -270,3 +270,41 @@ func TestNominationOfAFailedRoundDoesNotPreventANewDraw(t *testing.T) {
 		})
 	}
 }
+
+// The victim of a preemptor that has gone elsewhere leaves enough room. Left to itself, kube-scheduler's dry run
+// would reprieve that victim, and evict its younger neighbours.
+func TestDryRunKeepsToTheVictimThatIsShared(t *testing.T) {
+	for _, neighbours := range []int{1, 2} {
+		for _, shown := range []bool{false, true} {
+			s := tied(t, Args{})
+			own := s.nodes[299].Name
+			b := newPolicyBench(t, setup{nodes: s.nodes[299:], pods: s.pods[299:]})
+			if shown {
+				s.pods[299] = preempted(s.pods[299].DeepCopy())
+			} else {
+				b.wantEvicts(urgent("gone"), own, "web-299")
+				delete(b.nominated, own)
+			}
+			nodes := append(slices.Clone(s.nodes[:299]), node(own, 4000))
+			b.replacePods(nodes, append(s.pods, replicas("neighbour", own, neighbours, 2000, 750)...)...)
+			got, status := b.schedule(pod("higher", "", 200, 2000, 0))
+			others := slices.DeleteFunc(b.deleted(), func(name string) bool { return name == "web-299" })
+			if got != own || len(others) > 0 {
+				t.Errorf("%d neighbours, shown as terminating %t: node %q (%v), and %v are evicted", neighbours, shown, got, status, others)
+			}
+			b.wantAgreement()
+		}
+	}
+}
+
+// kube-scheduler gives the PDB's one disruption to the older pod, so the terminating one counts as a violation.
+func TestEarlierVictimThatViolatesAPDBRaisesNoAlarm(t *testing.T) {
+	victim := preempted(ready(pod("victim", "n1", 10, 2000, 2), "web"))
+	s := setup{nodes: []*v1.Node{node("n1", 2100)}, pods: []*v1.Pod{ready(pod("older", "n1", 10, 100, 1), "web"), victim}}
+	s.budgets = append(s.budgets, pdb("web", 1, 1))
+	b := newPolicyBench(t, s)
+	if got, status := b.schedule(urgent("a")); got != "n1" || b.last().Violations != 1 {
+		t.Errorf("node %q (%v) with %d violations, want n1 with one", got, status, b.last().Violations)
+	}
+	b.wantAgreement()
+}
