@@ -388,25 +388,10 @@ const coverSteps = 50_000
 //
 // Of the nodes that could take k members, as many of the cheapest as there are
 // members will do: if another one were used, one of these would not be, and could
-// take its place. Once as many nodes are known as there are members, at one member
-// each, what is dearer a member than these allow is not even looked at.
+// take its place.
 func (s *gangSearch) shares(p *gangPlan, size int, top int64) [][]*share {
-	// The rate is what a member costs at least, whatever share it is in.
-	bounds := s.shareBounds(size, top)
-	rate := int64(math.MaxInt64)
-	for k, of := range bounds {
-		for _, b := range of {
-			rate = min(rate, b.cost.Sum/int64(k))
-		}
-	}
-
-	// Shares of one member come first. The cheapest of them, on as many nodes as there
-	// are members, are a distribution, and what cannot be in a cheaper one is left out.
-	cutoff := cover.NoCutoff // yet
 	byNode := make([][]*share, len(s.nodes))
-	for k, of := range bounds {
-		of = slices.DeleteFunc(of, func(b shareBound) bool { return cutoff.Excludes(k, b.cost.Sum) })
-
+	for k, of := range s.shareBounds(size, top) {
 		// Only those that are among the cheapest, by their bounds, are solved.
 		costs := make([]cover.Cost, len(of))
 		for i, b := range of {
@@ -417,13 +402,8 @@ func (s *gangSearch) shares(p *gangPlan, size int, top int64) [][]*share {
 			found[i] = s.share(p, of[i].node, k, top)
 			return found[i].cost
 		})
-		sum := int64(0)
 		for _, i := range least {
 			byNode[of[i].node] = append(byNode[of[i].node], found[i])
-			sum += found[i].cost.Sum
-		}
-		if k == 1 && len(least) == size {
-			cutoff = cover.NewCutoff(size, rate, sum)
 		}
 	}
 
