@@ -109,33 +109,6 @@ func (l *level) startRank(k int, pods int64) int {
 	return int(min(pods, int64(len(l.latest.dims)))) - 1
 }
 
-// blockBound returns what no node of a block that takes violations is better than, by bound
-// on the block's extremes.
-func (x *search) blockBound(block, k int, violations int64) promise {
-	l := &x.levels[k]
-	pods := violations
-	for _, d := range x.Demands {
-		if d.Dim == Seat {
-			continue
-		}
-		need := d.Amount - x.spentTops.mostIn(block, d.Dim, violations)
-		if need > x.free.dims[d.Dim].peak[block] {
-			pods = max(pods, violations+int64(x.prospectsOf(k).fewestIn(block, d.Dim, need)))
-		}
-	}
-	start := l.late.dims[0].peak[block]
-	if pods > violations {
-		start = max(start, l.latest.dims[0].peak[block])
-	}
-	return promise{pods: pods, start: start, block: block}
-}
-
-// broken reports whether a block has no node that can be the best.
-func (x *search) broken(p *promise, k int, violations int64) bool {
-	bound := x.scoreOf(k, violations, p.pods, p.start)
-	return x.worse(&bound, p.block*blockSize)
-}
-
 // againstBest compares the least that nodes can cost, by the level of their first victim,
 // their violations and their pods, with the best so far: above zero they are worse,
 // below zero better, and at zero the start decides.
@@ -201,17 +174,6 @@ func (x *search) makesUp(r *row, node, i int) bool {
 		}
 	}
 	return true
-}
-
-// oneSpent returns which nodes of a mask have enough without their largest spent resident
-// alone: fewer than enough returns, for which clean ones may go beside it.
-func (x *search) oneSpent(block int, mask uint64) uint64 {
-	for _, d := range x.Demands {
-		if d.Dim != Seat && mask != 0 {
-			mask = madeUpIn(mask, &x.free.dims[d.Dim].cells[block], x.spentTops.lanes(block, d.Dim, 0), d.Amount, 1)
-		}
-	}
-	return mask
 }
 
 // toWin returns the start that beats a start of the best, on a node and those behind it:

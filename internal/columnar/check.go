@@ -175,7 +175,7 @@ type counts struct{ odd, grouped, spent int }
 func (c *checker) node(node int, allocatable []int64) counts {
 	t := c.t
 	r := &t.rows[node]
-	w, amounts := int(r.requests.width), len(r.requests.all())
+	w, amounts := r.requests.width, len(r.requests.amounts)
 	if w > t.dims-1 || amounts != len(r.residents)*w || len(r.priorities) != len(r.residents) {
 		c.fail("node %d: %d requests of %d residents, each %d wide, with %d priorities", node, amounts, len(r.residents), w, len(r.priorities))
 		return counts{}

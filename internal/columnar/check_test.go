@@ -59,7 +59,7 @@ func TestCheckSeesWhatIsWrong(t *testing.T) {
 		"odd, grouped, spent  ": func(tab *Table) { tab.rows[node].spent++ },
 		"requests of": func(tab *Table) {
 			r := &tab.rows[node]
-			r.requests.small = r.requests.small[1:]
+			r.requests.amounts = r.requests.amounts[1:]
 		},
 		"each 3 wide": func(tab *Table) {
 			r := &tab.rows[node]

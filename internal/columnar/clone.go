@@ -34,23 +34,19 @@ func (t *Table) cloneRows(rows []row) {
 	t.rows = slices.Clone(rows)
 	var priorities slab[int32]
 	var residents slab[resident]
-	var requests slab[uint32]
+	var requests slab[int64]
 	var covered slab[int32]
 	for i := range rows {
 		r := &rows[i]
 		priorities.size += len(r.priorities)
 		residents.size += len(r.residents)
-		requests.size += len(r.requests.small)
+		requests.size += len(r.requests.amounts)
 		covered.size += len(r.covered)
 	}
 	for i := range t.rows {
 		r := &t.rows[i]
 		r.priorities, r.residents = priorities.copy(r.priorities), residents.copy(r.residents)
-		r.requests.small = requests.copy(r.requests.small)
-		if r.requests.large != nil {
-			large := slices.Clone(*r.requests.large)
-			r.requests.large = &large
-		}
+		r.requests.amounts = requests.copy(r.requests.amounts)
 		r.covered = covered.copy(r.covered)
 	}
 }

@@ -55,7 +55,7 @@ func (t *Table) Take(node int, ref int32, dim int, amount int64) {
 	if i < 0 {
 		return
 	}
-	if dim > int(r.requests.width) {
+	if dim > r.requests.width {
 		r.requests.widen(dim, len(r.residents))
 	}
 	r.requests.add(i, dim, amount)

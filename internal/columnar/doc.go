@@ -14,8 +14,7 @@
 // one gets the next that becomes free.
 //
 // A row lists a node's potential victims (its residents), most important first. Each is a pod or a
-// group's share of the node. Requests take 32 bits, scaled by a power of two for each row and
-// dimension; rows that no scale fits keep 64. A resident is spent if a matching PDB is exhausted,
+// group's share of the node. A resident is spent if a matching PDB is exhausted,
 // and odd if one of its pods has another priority than the group's effective one. This is a row,
 // for a preemptor that needs 1,500 millicores more than the node has free:
 //

@@ -223,8 +223,8 @@ func TestEffortOfOneSpentVictim(t *testing.T) {
 	if node != best || found.Violations != 1 || found.Pods != 1 || found.Start != latest {
 		t.Fatalf("node %d at %+v, want node %d with one violator from %d", node, found, best, latest)
 	}
-	if s.Stats.Nodes != 1 {
-		t.Errorf("%d nodes were looked at, want one", s.Stats.Nodes)
+	if s.Stats.Nodes > tab.blocks() {
+		t.Errorf("%d nodes were looked at, want at most one in each block", s.Stats.Nodes)
 	}
 }
 

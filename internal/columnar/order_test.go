@@ -7,22 +7,18 @@ import (
 	"testing"
 )
 
-// Sorted at once or added one by one, residents come in the order that the comparison says; it
-// is not asked where priority and start tell the pods of a short row apart.
+// Sorted at once or added one by one, residents come in the order that the comparison says.
 func TestOrderIsThatOfTheComparison(t *testing.T) {
 	priorities := []int32{math.MinInt32, -1, 0, 1, math.MaxInt32}
 	starts := []int64{math.MinInt64 + 1, -1 << 32, -1, 0, 1, 1<<32 - 1, 1 << 32, math.MaxInt64}
 	for seed := range uint64(1000) {
 		r := rand.New(rand.NewPCG(seed, 32))
-		asked, ties, groups := false, r.IntN(2) == 0, r.IntN(3) == 0
-		tab := New(1, false, func(node int, a, b Resident) int {
-			asked = true
-			return groupsFirst(node, a, b)
-		})
+		ties, groups := r.IntN(2) == 0, r.IntN(3) == 0
+		tab := New(1, false, groupsFirst)
 		tab.AddNode([]int64{0})
-		tab.units = make([]Unit, 2*shortRow)
+		tab.units = make([]Unit, 64)
 		var residents []Resident
-		for _, ref := range r.Perm(r.IntN(shortRow + 4)) {
+		for _, ref := range r.Perm(r.IntN(64)) {
 			x := Resident{Priority: priorities[r.IntN(len(priorities))], Ref: int32(ref), Cover: -1, Seats: 1, Start: int64(r.Uint64())}
 			if ties {
 				x.Start = starts[r.IntN(len(starts))]
@@ -37,9 +33,6 @@ func TestOrderIsThatOfTheComparison(t *testing.T) {
 		tab.Sort(0, residents)
 		if added := residentsOf(tab, 0); !slices.Equal(residents, want) || !slices.Equal(added, want) {
 			t.Fatalf("seed %d:\nsorted %v\nadded  %v\nwant   %v", seed, residents, added, want)
-		}
-		if asked && !ties && !groups && len(want) <= shortRow {
-			t.Fatalf("seed %d: the comparison was asked about %v", seed, want)
 		}
 	}
 }

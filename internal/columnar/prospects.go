@@ -249,19 +249,10 @@ func (p *prospects) of(block, dim, n int) *codes {
 }
 
 // fewest returns how many of the node's residents it takes at least until so much is
-// available in one dimension, one more than are told apart if these are not enough;
-// fewestIn how many it takes on any node of a block, by its peaks.
+// available in one dimension, one more than are told apart if these are not enough.
 func (p *prospects) fewest(node, dim int, amount int64) int {
 	n, want := 1, codeOf(amount)
 	for n <= p.most && p.of(node/blockSize, dim, n).at(node%blockSize) < want {
-		n++
-	}
-	return n
-}
-
-func (p *prospects) fewestIn(block, dim int, amount int64) int {
-	n, want := 1, codeOf(amount)
-	for n <= p.most && p.dims[dim-1].peak[n-1][block/blockSize].at(block%blockSize) < want {
 		n++
 	}
 	return n

@@ -82,9 +82,9 @@ func TestFewest(t *testing.T) {
 			}
 			return mostCounted + 1
 		}
-		got, in := p.fewest(0, 1, amount), p.fewestIn(0, 1, amount)
-		if got > exact(amount) || got < exact(amount-amount/512) || in != got {
-			t.Fatalf("%v, %d free: fewest for %d = %d, in the block %d, want %d", all, free, amount, got, in, exact(amount))
+		got := p.fewest(0, 1, amount)
+		if got > exact(amount) || got < exact(amount-amount/512) {
+			t.Fatalf("%v, %d free: fewest for %d = %d, want %d", all, free, amount, got, exact(amount))
 		}
 	}
 }

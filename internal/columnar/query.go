@@ -83,7 +83,6 @@ type Scratch struct {
 	best     []int32 // residents evicted on the best node, as indices
 	short    []shortage
 	others   []int32 // residents that do not violate, as indices
-	queue    queue
 	indices  []int32 // of violators
 	pods     []int32 // of these
 	left     []int64 // what budgets have left during an evaluation

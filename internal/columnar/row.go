@@ -85,10 +85,10 @@ func (r *row) drop(i int) {
 // which it makes large enough for them.
 func (r *row) fit(requests []int64) []int64 {
 	w := len(requests)
-	for w > int(r.requests.width) && requests[w-1] == 0 {
+	for w > r.requests.width && requests[w-1] == 0 {
 		w--
 	}
-	if w > int(r.requests.width) {
+	if w > r.requests.width {
 		r.requests.widen(w, len(r.residents))
 	}
 	return requests[:r.requests.width]

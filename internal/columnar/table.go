@@ -153,7 +153,7 @@ func (t *Table) Load(nodes, room int, next func(node int) (allocatable []int64, 
 	// are one behind the other, so that a search that goes from node to node reads on.
 	w := t.dims - 1
 	memory := row{priorities: make([]int32, room), residents: make([]resident, room)}
-	small := make([]uint32, room*w)
+	requested := make([]int64, room*w)
 	left := make([]int64, t.dims)
 	for node := range t.rows {
 		allocatable, residents, amounts := next(node)
@@ -164,10 +164,7 @@ func (t *Table) Load(nodes, room int, next func(node int) (allocatable []int64, 
 			r.priorities = append(r.priorities, residents[i].Priority)
 			r.residents = append(r.residents, kept(&residents[i]))
 		}
-		r.requests.width, r.requests.small, small = uint8(w), small[:0:n*w], small[n*w:]
-		if r.requests.pack(amounts); r.requests.large != nil {
-			*r.requests.large = slices.Clone(amounts) // next writes over them
-		}
+		r.requests, requested = requests{append(requested[:0:n*w], amounts...), w}, requested[n*w:]
 		t.residents += len(residents)
 		copy(left, allocatable)
 		for i := range residents {

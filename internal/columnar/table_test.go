@@ -474,9 +474,9 @@ func TestTopsBound(t *testing.T) {
 			if bound := tp.lanes(0, 1, w.index)[0] * w.factor; bound < float32(top) {
 				t.Fatalf("%v: reach of %d is %v, want at least %d", all, count, bound, top)
 			}
-			most, in := tp.most(0, 1, count), tp.mostIn(0, 1, count)
-			if most < top || float64(most) > average(all, w.index)*float64(count)*(1+1.0/(1<<15)) || in != most {
-				t.Fatalf("%v: the %d largest sum up to %d; most says %d, mostIn %d", all, count, top, most, in)
+			most := tp.most(0, 1, count)
+			if most < top || float64(most) > average(all, w.index)*float64(count)*(1+1.0/(1<<15)) {
+				t.Fatalf("%v: the %d largest sum up to %d; most says %d", all, count, top, most)
 			}
 		}
 	}
@@ -593,7 +593,7 @@ func TestNewDimensionLeavesRowsAlone(t *testing.T) {
 
 	for n := range nodes {
 		was, is := &before[n], &tab.rows[n]
-		same := is.requests.width == was.requests.width && &is.requests.small[0] == &was.requests.small[0] && tab.stale.parts[n] == fresh
+		same := is.requests.width == was.requests.width && &is.requests.amounts[0] == &was.requests.amounts[0] && tab.stale.parts[n] == fresh
 		if same == (n == 70) {
 			t.Errorf("node %v: the same %t, width %v after %v, stale %v", n, same, is.requests.width, was.requests.width, tab.stale.parts[n])
 		}

@@ -187,15 +187,10 @@ func reachOf(count int64) reach {
 }
 
 // most returns at least as much as so many of the node's residents take in one
-// dimension; mostIn the same of any node of a block, by its peaks.
+// dimension.
 func (t *tops) most(node, dim int, count int64) int64 {
 	r := reachOf(count)
 	return r.of(t.lanes(node/blockSize, dim, r.index)[node%blockSize])
-}
-
-func (t *tops) mostIn(block, dim int, count int64) int64 {
-	r := reachOf(count)
-	return r.of(t.peak(block, dim, r.index))
 }
 
 // of returns at least as much as is within reach, by a column: what is left of a whole

@@ -54,32 +54,3 @@ func TestBoundsBesideViolators(t *testing.T) {
 		}
 	}
 }
-
-// Once the best takes a single victim, which violates, no node is looked at whose violators
-// started late enough and are too small, though with others they would do.
-func TestEffortWhereOneViolatorIsTooSmall(t *testing.T) {
-	tab := New(2, false, byPriority)
-	tab.SetBudget(0, 0)
-	tab.DefineCover(0, []int32{0})
-	for n := range 2 * blockSize {
-		start, amount := int64(1), int64(5)
-		switch {
-		case n == 0:
-			start = 1000 // looked at first: it takes two
-		case n == 1:
-			start, amount = 500, 10 // the best
-		case n == blockSize:
-			amount = 10 // so its block may have a better one, by what is largest there
-		case n > blockSize:
-			start = 600
-		}
-		tab.AddNode([]int64{20, 5 + amount})
-		tab.Add(n, Resident{Ref: int32(2 * n), Cover: 0, Seats: 1, Start: start}, []int64{amount})
-		tab.Add(n, Resident{Ref: int32(2*n + 1), Cover: -1, Seats: 1, Start: 2000}, []int64{5})
-	}
-	var s Scratch
-	node, found := tab.Search(&Query{Priority: 1, Demands: []Demand{{1, 10}, {Seat, 1}}}, &s)
-	if node != 1 || found.Pods != 1 || s.Stats.Nodes != 2 {
-		t.Errorf("Search = %d, %+v after a look at %d nodes; want node 1 after 2", node, found, s.Stats.Nodes)
-	}
-}
