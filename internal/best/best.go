@@ -13,7 +13,7 @@
 // A branch is cut off where what is undecided cannot make up what is missing,
 // where nothing has to go any more (whatever else goes could be spared), and
 // where a lower bound is worse than the best set so far; bounds.go has the bounds,
-// prices.go a Lagrangian one on the sum, and cost.go one on the caller's cost. Two
+// prices.go a Lagrangian one on the sum, and cost.go one on the caller's cost. A few
 // greedy sets are the first to beat.
 package best
 
@@ -52,6 +52,7 @@ type Solver struct {
 
 // Solve searches. An error is the oracle's.
 func (s *Solver) Solve(p *Problem) (Solution, error) {
+	p = s.withJointDimension(p)
 	s.Problem = p
 	s.missing = append(s.missing[:0], p.Missing...)
 	s.left = append(s.left[:0], p.Left...)

@@ -1,6 +1,7 @@
 package best
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -30,6 +31,7 @@ type bounds struct {
 	// they cost, and so on. Where there are very many units the rankings of all
 	// stand for those of each suffix.
 	freed  []ranking // by dimension
+	spent  []ranking // the same for the units that surely violate a budget
 	sums   ranking
 	pods   ranking
 	starts ranking
@@ -40,8 +42,9 @@ type bounds struct {
 
 	byRate [][]int // by dimension; see sortByRate
 
-	room []int64 // memory of greedy
-	gone []bool
+	joint Problem // memory of withJointDimension
+	room  []int64 // memory of greedy
+	gone  []bool
 }
 
 // The bounds are made in the order of what they cost: sums of suffixes, a greedy rival,
@@ -78,6 +81,10 @@ func (s *Solver) prepare() bool {
 	s.rank()
 	if s.hopeless(0) {
 		return false
+	}
+
+	if len(s.missing) > 0 && s.reachable(0) {
+		s.greedy(s.bySize())
 	}
 
 	// Prices cost most to find, so they come last. What is dear at these prices is
@@ -170,10 +177,13 @@ func (s *Solver) rank() {
 		s.rows = 1
 	}
 	for len(s.freed) < w {
-		s.freed = append(s.freed, ranking{})
+		s.freed, s.spent = append(s.freed, ranking{}), append(s.spent, ranking{})
 	}
 	for d := range w {
 		s.freed[d].fill(s.rows, n, true, func(i int) int64 { return s.Amounts[s.play[i]*w+d] })
+		if s.clean[d] < s.total[d] {
+			s.spent[d].fill(s.rows, n, true, func(i int) int64 { return min(s.spentPods(s.unit(i)), 1) * s.Amounts[s.play[i]*w+d] })
+		}
 	}
 	s.sums.fill(s.rows, n, false, func(i int) int64 { return s.unit(i).Cost.Sum })
 	s.pods.fill(s.rows, n, false, func(i int) int64 { return s.unit(i).Cost.Pods })
@@ -230,18 +240,22 @@ func (s *Solver) fewest(i, with int) int {
 	return least
 }
 
-// moreViolations returns how many violations the suffix adds at least: one if those
-// without a spent budget over them are not enough.
-func (s *Solver) moreViolations(i int) int64 {
+// moreViolations returns how many violations the suffix adds at least. Units under a spent budget have to free
+// what all the others leave missing, and that takes at least as many of them as it takes of the largest.
+func (s *Solver) moreViolations(i int) (least int64) {
 	if len(s.Left) == 0 {
 		return 0
 	}
 	for d, m := range s.missing {
-		if s.clean[i*len(s.missing)+d] < m {
-			return 1
+		if clean := s.clean[i*len(s.missing)+d]; clean < m {
+			count := 1
+			if s.ranked && s.clean[d] < s.total[d] {
+				count, _ = slices.BinarySearch(s.spent[d].row(s.row(i))[:s.inRow(i)+1], m-clean)
+			}
+			least = max(least, int64(count))
 		}
 	}
-	return 0
+	return least
 }
 
 // hopeless reports whether no set that extends the one taken by units of the
@@ -255,7 +269,7 @@ func (s *Solver) drop() bool {
 		return false
 	}
 	// A new list, since the bounds go by the old one until all are decided on.
-	kept := s.play[:0:0]
+	kept := make([]int, 0, len(s.Units))
 	for _, unit := range s.play {
 		if s.Units[unit].Must || !s.worse(0, unit) {
 			kept = append(kept, unit)
@@ -384,4 +398,36 @@ func (s *Solver) leastSum(i, m, with int) int64 {
 		least = max(least, s.pricedSum(i, m, with))
 	}
 	return least
+}
+
+// withJointDimension adds a last dimension, in which a unit frees the sum of its shares of what is missing. A set
+// that frees enough in every other dimension frees enough in this one, so the answer stays the same. But the bounds
+// can no longer count on the CPU of one unit together with the memory of another.
+func (s *Solver) withJointDimension(p *Problem) *Problem {
+	const whole = 1 << 20 // stands for all that is missing in one dimension
+	if len(p.Missing) < 2 || slices.Min(p.Missing) <= 0 {
+		return p
+	}
+	missing, amounts := append(s.joint.Missing[:0], p.Missing...), s.joint.Amounts[:0]
+	for unit := range p.Units {
+		shares := int64(0)
+		for d, a := range p.amounts(unit) {
+			shares += score.Share(whole, min(a, missing[d]), missing[d])
+		}
+		amounts = append(append(amounts, p.amounts(unit)...), shares)
+	}
+	s.joint = *p
+	s.joint.Missing, s.joint.Amounts = append(missing, int64(len(missing))*whole), amounts
+	return &s.joint
+}
+
+// bySize orders the units in play so that greedy evicts few: it puts back those that surely violate a budget first,
+// and small ones before large ones.
+func (s *Solver) bySize() []int {
+	size := func(unit int) int64 { return s.amounts(unit)[len(s.missing)-1] }
+	s.order = append(s.order[:0], s.play...)
+	slices.SortStableFunc(s.order, func(a, b int) int {
+		return cmp.Or(cmp.Compare(s.spentPods(&s.Units[b]), s.spentPods(&s.Units[a])), cmp.Compare(size(a), size(b)))
+	})
+	return s.order
 }

@@ -54,6 +54,8 @@ func (s *Solver) leastCost(i, with int) int64 {
 			if amount := s.amounts(unit)[d]; missing > 0 {
 				knapsack = add(knapsack, score.Share(s.costOf(unit), min(missing, amount), amount))
 				missing -= amount
+			} else if cheapest <= knapsack {
+				break // the other units cannot raise the bound
 			}
 		}
 		least = max(least, knapsack, cheapest) // at least one unit goes whole
