@@ -54,7 +54,7 @@ func (x *search) reprieve(node int) (violations int64) {
 
 	// Then the others. Violators are in order too, so one place finds them.
 	next := len(v.indices) - 1
-	for i := from; i < len(r.residents); i++ {
+	for _, i := range x.inTurn(r, from) {
 		if next >= 0 && int(v.indices[next]) == i {
 			next--
 			continue
@@ -67,6 +67,28 @@ func (x *search) reprieve(node int) (violations int64) {
 	// Two passes have evicted them: indices bring them back into one order.
 	slices.Sort(x.evicted)
 	return violations
+}
+
+// inTurn lists the residents from an index on, the most important first.
+func (x *search) inTurn(r *row, from int) []int {
+	turns, front := x.turns[:0], 0 // the next pinned pod goes to front
+	for i := from; i < len(r.residents); i++ {
+		if x.PinnedFirst && i > from && r.priorities[i] != r.priorities[i-1] {
+			front = len(turns)
+		}
+		if x.PinnedFirst && x.isPinned(r, i) {
+			turns = slices.Insert(turns, front, i)
+			front++
+		} else {
+			turns = append(turns, i)
+		}
+	}
+	x.turns = turns
+	return turns
+}
+
+func (x *search) isPinned(r *row, i int) bool {
+	return x.Pinned != nil && r.residents[i].ref >= 0 && x.Pinned(r.residents[i].ref)
 }
 
 // spare finds out which residents may not go although their priority is lower.

@@ -33,7 +33,7 @@ type shortage struct {
 // violations that takes, and may say that it is impossible where it is plain that the node
 // would not be the best.
 func (x *search) greedy(node int) (violations int64) {
-	if x.Blocked != nil || x.Spared != nil {
+	if x.Blocked != nil || x.Spared != nil || x.PinnedFirst {
 		return x.reprieve(node)
 	}
 

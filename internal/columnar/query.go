@@ -24,7 +24,12 @@ type Query struct {
 	// Spared reports whether a resident of lower priority may not go all the same.
 	// Nil: all may.
 	Spared func(node int, ref int32) bool
-	Policy Policy
+	// Pinned reports whether a pod is tied to its node. It needs a Verify, and may be nil if that does not count.
+	Pinned func(ref int32) bool
+	// PinnedFirst makes those pods more important than the others of their priority. A proposal still lists
+	// them in the order of the row.
+	PinnedFirst bool
+	Policy      Policy
 
 	// Decide evaluates a node with what the table does not know, and returns the cost of its
 	// victims, which the caller keeps. They may be any set that makes room by arithmetic: the
@@ -44,6 +49,7 @@ type Verification uint8
 
 const (
 	VerifyNone     Verification = iota // arithmetic is final
+	VerifyWinner                       // Decide finds nothing better, so it sees only proposals that would win
 	VerifyProposal                     // arithmetic proposes victims
 	VerifyAll                          // arithmetic only bounds the cost; the proposal is nil
 )
@@ -90,6 +96,7 @@ type Scratch struct {
 	stamp    []bool
 	allowed  []int32 // by cover, plus two: what allows returns; 0 if not looked at
 	proposal Proposal
+	turns    []int  // memory of inTurn
 	spared   []bool // by resident, during an evaluation
 	policies policyScratch
 }

@@ -322,13 +322,13 @@ func (x *search) evaluate(node int, violations int64, bound *score.Score) {
 		return
 	}
 	violations = undecided
-	if x.Verify != VerifyAll {
+	if x.mayPropose(&x.rows[node]) {
 		violations = x.clearNode(node)
 	}
 	if violations == impossible {
 		return
 	}
-	if violations == undecided || x.Verify != VerifyNone {
+	if violations == undecided || x.Verify == VerifyProposal {
 		x.verify(node, violations)
 		return
 	}
@@ -337,6 +337,10 @@ func (x *search) evaluate(node int, violations int64, bound *score.Score) {
 		found.Cost = x.evictedCost(&x.rows[node])
 	}
 	if !idle && !x.beats(&found, node) {
+		return
+	}
+	if x.Verify == VerifyWinner {
+		x.verify(node, violations)
 		return
 	}
 	if !x.openFirst && !x.isOpen(node) {

@@ -1,6 +1,8 @@
 package columnar
 
 import (
+	"slices"
+
 	"example.com/preemption/internal/best"
 	"example.com/preemption/internal/score"
 )
@@ -21,10 +23,29 @@ import (
 // it fitted at every step, and one fit test confirms the proposal. That does not hold where a group
 // has a share of the node, since the group may reach nodes that a filter looks at.
 //
+// A proposal that loses needs no test if the filters cannot lead to better victims (VerifyWinner).
+// For the reprieve that holds if they can only refuse a node as a whole. For the best set it holds
+// with any filters, provided that sparing a victim never makes a set worse: each set that they
+// accept contains one that arithmetic has considered. Bounds and proposals count no pinned pods
+// in their scores, which only lowers them.
+//
 // AnyPriority only raises the ceiling below which residents may go (Query.Raised), to at least
 // 2,000,000,000, and Eligible narrows as before, so every bound holds. The caller must turn off its
 // shortcuts that assume victims of lower priority: those by which pod affinity and topology spread
 // rule a node out.
+
+// mayPropose reports whether arithmetic knows enough about a row to propose its victims.
+func (x *search) mayPropose(r *row) bool {
+	switch {
+	case x.Verify == VerifyNone:
+		return true
+	case x.Verify == VerifyAll, x.Policy.Best && r.odd > 0: // sparing an odd victim can raise the top priority
+		return false
+	case x.PinnedFirst: // budgets are charged in the order of the row, so no pod under one may move
+		return r.grouped == 0 && !slices.ContainsFunc(r.covered, func(i int32) bool { return x.isPinned(r, int(i)) })
+	}
+	return x.Pinned == nil || !x.Policy.Best || r.grouped == 0 // a group's pinned pods are not known
+}
 
 // verify has Decide evaluate a node. Unless violations is undecided, x.evicted is the proposal.
 func (x *search) verify(node int, violations int64) {
