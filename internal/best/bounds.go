@@ -40,7 +40,7 @@ type bounds struct {
 	ranked bool
 	rows   int // suffixes that have rankings of their own
 
-	byRate [][]int // by dimension; see sortByRate
+	byRate [][]rate // by dimension; see sortByRate
 
 	joint Problem // memory of withJointDimension
 	room  []int64 // memory of greedy
@@ -422,12 +422,17 @@ func (s *Solver) withJointDimension(p *Problem) *Problem {
 }
 
 // bySize orders the units in play so that greedy evicts few: it puts back those that surely violate a budget first,
-// and small ones before large ones.
+// and small ones before large ones. Where the cost counts, the size is taken relative to that.
 func (s *Solver) bySize() []int {
+	byCost := slices.Contains(s.Order, Cost)
 	size := func(unit int) int64 { return s.amounts(unit)[len(s.missing)-1] }
 	s.order = append(s.order[:0], s.play...)
 	slices.SortStableFunc(s.order, func(a, b int) int {
-		return cmp.Or(cmp.Compare(s.spentPods(&s.Units[b]), s.spentPods(&s.Units[a])), cmp.Compare(size(a), size(b)))
+		order := cmp.Compare(s.spentPods(&s.Units[b]), s.spentPods(&s.Units[a]))
+		if order == 0 && byCost {
+			order = score.CompareRates(s.costOf(b), size(b), s.costOf(a), size(a))
+		}
+		return cmp.Or(order, cmp.Compare(size(a), size(b)))
 	})
 	return s.order
 }
