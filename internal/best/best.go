@@ -50,7 +50,7 @@ type Solver struct {
 	offers  []pdbbound.Offer // memory of PDBsAllow
 }
 
-// Solve searches. An error is the oracle's.
+// Solve searches. An error is the oracle's or the context's.
 func (s *Solver) Solve(p *Problem) (Solution, error) {
 	p = s.withJointDimension(p)
 	s.Problem = p
@@ -77,9 +77,7 @@ func (s *Solver) Solve(p *Problem) (Solution, error) {
 // branch decides on the units in play from i on. It reports whether the units
 // taken before are known to suffice, so that none may be taken with them.
 func (s *Solver) branch(i int) (suffices bool) {
-	if s.steps++; s.steps > s.Steps {
-		s.over = true
-	}
+	s.spend(1)
 	if s.over || s.err != nil {
 		return false
 	}
@@ -103,6 +101,15 @@ func (s *Solver) branch(i int) (suffices bool) {
 	}
 	s.evict(i)
 	return false
+}
+
+// spend counts steps, and now and then looks at the context.
+func (s *Solver) spend(steps int) {
+	s.steps += steps
+	s.over = s.steps > s.Steps
+	if s.steps%256 < steps && s.ctx != nil && s.err == nil {
+		s.err = s.ctx.Err()
+	}
 }
 
 // unit returns the i-th unit in play.
@@ -207,8 +214,8 @@ func (s *Solver) fits() bool {
 	if s.err != nil {
 		return false
 	}
-	if s.steps += 2; s.steps > s.Steps {
-		s.over = true
+	s.spend(2)
+	if s.over || s.err != nil {
 		return false
 	}
 	var ok bool

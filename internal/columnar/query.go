@@ -1,6 +1,9 @@
 package columnar
 
-import "example.com/preemption/internal/score"
+import (
+	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/score"
+)
 
 // A Query asks for the best node to clear.
 type Query struct {
@@ -10,8 +13,7 @@ type Query struct {
 	// Demands are the dimensions in which the preemptor requests more than zero,
 	// its seat last.
 	Demands []Demand
-	// Open says whether a node is in question at all; it is asked at most once a
-	// node. Nil: all are.
+	// Open says whether a node is in question at all. Nil: all are.
 	Open func(node int) bool
 	// Refused are nodes that are out of the question. Those that come up while Fits is at work
 	// may be put in.
@@ -37,6 +39,11 @@ type Query struct {
 	// search for the best set ran out of steps.
 	Decide func(node int, p *Proposal) (found score.Score, ok bool)
 	Verify Verification
+	// Budget has the steps for the best sets. Decide searches within the node's turn, and sets CutShort.
+	Budget best.Budget
+	// OneRound gives each node all its steps at once. It is for a Decide that may refuse a node's
+	// best set although it has accepted a worse one.
+	OneRound bool
 	// Reordered says that Decide may list victims in any order. It needs VerifyAll.
 	Reordered bool
 	// Ties has Decide asked about every node that is as good as the best, so that the caller can
@@ -69,11 +76,12 @@ type Demand struct {
 
 // Stats count the work of a search.
 type Stats struct {
-	Blocks    int // blocks looked into
-	Nodes     int // nodes looked at one by one
-	Alike     int // others, which their pods showed to be like the best and no better
-	Evaluated int // nodes evaluated beyond the first victim
-	Idle      int // nodes on which, evaluated, nothing would have to go
+	Blocks     int // blocks looked into
+	Nodes      int // nodes looked at one by one
+	Alike      int // others, which their pods showed to be like the best and no better
+	Evaluated  int // nodes evaluated beyond the first victim
+	Unfinished int // nodes whose search for the best set ran out of steps
+	Idle       int // nodes on which, evaluated, nothing would have to go
 }
 
 // Scratch is memory that searches reuse. It is used by one at a time.

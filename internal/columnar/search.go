@@ -26,7 +26,9 @@ type search struct {
 	byCost           bool  // the order has the callers' cost, and some pod has one
 	bestNode         int   // -1: none yet
 	bestScore        score.Score
-	improvements     int // how often the best has changed
+	improvements     int   // how often the best has changed
+	nodeSteps        int   // for the best set of a node, in this round
+	unfinished       []int // the nodes where they ran out
 }
 
 // Fits calls yield with the nodes that have room for the preemptor with no resident
@@ -64,6 +66,7 @@ func (t *Table) Search(q *Query, s *Scratch) (node int, found score.Score) {
 		return -1, score.Worst
 	}
 	x.searchAll()
+	x.laterRounds()
 	return x.bestNode, x.bestScore
 }
 
@@ -156,7 +159,11 @@ func (x *search) closeImpossible() (left bool) {
 }
 
 func (x *search) begin() {
-	x.Stats = Stats{}
+	x.Stats, x.nodeSteps = Stats{}, best.FirstSteps
+	if x.OneRound {
+		x.nodeSteps = best.NodeSteps
+	}
+	x.policies.solver.Forget() // what is found does not depend on the search before
 	x.top = x.topLevel()
 	x.allMayGo = x.top >= 0 && x.top == len(x.levels)-1 && x.levels[x.top].high < x.Priority
 	x.plain = x.Verify == VerifyNone && x.Blocked == nil && x.Spared == nil && !x.Policy.Best && !x.Policy.Respect
@@ -313,13 +320,17 @@ func (x *search) worse(bound *score.Score, node int) bool {
 	return c > 0 || c == 0 && node > x.bestNode
 }
 
-// evaluate finds out what clearing a node costs, once. It takes at least so many
+// evaluate finds out what clearing a node costs. It takes at least so many
 // violations, and by the bound, unless that is nil, it may cost less than the best so far.
 func (x *search) evaluate(node int, violations int64, bound *score.Score) {
 	x.close(node)
 	x.violated = violations
 	if bound != nil && x.worseFrom(node, bound) || x.openFirst && !x.isOpen(node) || x.Spared != nil && !x.enoughEligible(node) {
 		return
+	}
+	if x.Policy.Best {
+		x.beginTurn(node)
+		defer x.endTurn(node)
 	}
 	violations = undecided
 	if x.mayPropose(&x.rows[node]) {
@@ -355,13 +366,13 @@ func (x *search) evaluate(node int, violations int64, bound *score.Score) {
 	x.best, x.evicted = x.evicted, x.best
 }
 
-// beats reports whether a node at that cost is better than the best so far.
+// beats reports whether a node at that cost is better than the best so far, or replaces its own earlier set.
 func (x *search) beats(cost *score.Score, node int) bool {
 	if x.bestNode == none {
 		return true
 	}
 	c := x.compare(cost, &x.bestScore)
-	return c < 0 || c == 0 && node < x.bestNode
+	return c < 0 || c == 0 && node <= x.bestNode
 }
 
 // improve takes a node for the best so far.

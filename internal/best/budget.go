@@ -1,0 +1,52 @@
+package best
+
+import (
+	"context"
+	"slices"
+
+	"example.com/preemption/internal/score"
+)
+
+// The limits of a search. A plain step takes 50 to 150 ns.
+const (
+	FirstSteps  = 320        // every node gets these
+	NodeSteps   = 200_000    // no node gets more at a time
+	SearchSteps = 10_000_000 // once all nodes together have taken these, the others get only FirstSteps
+)
+
+// A Budget shares the steps of one search among its nodes.
+type Budget struct {
+	Context context.Context // ends the search when it is done; may be nil
+	Spent   int             // in plain steps
+
+	// These are for the node whose turn it is. The first three are those of its [Problem].
+	Steps    int
+	Within   *score.Score
+	OrEqual  bool
+	CutShort bool // its latest search ran out of steps
+}
+
+// Exhausted reports whether the steps of the whole search are used up.
+func (b *Budget) Exhausted() bool { return b.Spent >= SearchSteps }
+
+// Grant begins a node's turn with so many steps, if any are left.
+func (b *Budget) Grant(steps int) {
+	b.Steps, b.Within, b.CutShort = steps, nil, false
+	if b.Exhausted() {
+		b.Steps = FirstSteps
+	}
+}
+
+// Solve solves a node's problem in its turn. A step counts several times if it takes that much longer.
+func (b *Budget) Solve(s *Solver, p *Problem) (Solution, error) {
+	p.Steps, p.Within, p.OrEqual, p.ctx = b.Steps, b.Within, b.OrEqual, b.Context
+	found, err := s.Solve(p)
+	p.ctx, s.joint.ctx = nil, nil // both are kept for later searches
+	weight := 1
+	if slices.Contains(p.Order, Cost) {
+		weight += len(p.Units) / 4 // the bound on the cost goes through the units
+	}
+	b.Spent += weight * max(s.steps-FirstSteps, 0)
+	b.CutShort = !found.Exact
+	return found, err
+}

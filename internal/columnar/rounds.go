@@ -1,0 +1,57 @@
+package columnar
+
+import (
+	"slices"
+
+	"example.com/preemption/internal/best"
+)
+
+// To prove a set the best of its node can take far longer than to prove that the node loses. So the search for the
+// best set goes in rounds. In the first, every node gets a few steps. Those that did not finish get more in the later
+// rounds, when the best of all nodes rules most of their sets out.
+
+// secondSteps lies between best.FirstSteps and best.NodeSteps, by a factor of 25 from each.
+const secondSteps = 8_000
+
+// beginTurn gives a node the steps of this round, and the score to beat.
+func (x *search) beginTurn(node int) {
+	x.Budget.Grant(x.nodeSteps)
+	if x.bestNode != none {
+		x.policies.within = x.bestScore
+		x.Budget.Within, x.Budget.OrEqual = &x.policies.within, node <= x.bestNode
+	}
+}
+
+func (x *search) endTurn(node int) {
+	if x.Budget.CutShort {
+		x.unfinished = append(x.unfinished, node)
+	}
+}
+
+// laterRounds searches the unfinished nodes again, the best one first.
+func (x *search) laterRounds() {
+	for len(x.unfinished) > 0 && x.nodeSteps < best.NodeSteps {
+		nodes := x.unfinished
+		x.unfinished, x.nodeSteps = nil, x.nodeSteps*secondSteps/best.FirstSteps
+		if i := slices.Index(nodes, x.bestNode); i > 0 {
+			nodes[0], nodes[i] = nodes[i], nodes[0]
+		}
+		for ; len(nodes) > 0 && !x.Budget.Exhausted(); nodes = nodes[1:] {
+			x.evaluate(nodes[0], 0, nil)
+		}
+		x.unfinished = append(x.unfinished, nodes...)
+	}
+
+	// Decide gets the nodes that are left. It finds nothing worse than the reprieve, and its filters may settle a
+	// node. The best node counts as unfinished in any case, because Decide may find a better set and refuse it.
+	x.nodeSteps = secondSteps
+	for _, node := range x.unfinished {
+		x.beginTurn(node)
+		if x.isOpen(node) {
+			x.verify(node, undecided)
+		}
+		if x.Budget.CutShort || node == x.bestNode {
+			x.Stats.Unfinished++
+		}
+	}
+}
