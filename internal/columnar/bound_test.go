@@ -169,6 +169,7 @@ func TestSumsBoundNothingBeyond64Bits(t *testing.T) {
 
 // clearFully evaluates a node in a search that has no best yet.
 func (x *search) clearFully(node int) (found score.Score, ok bool) {
+	x.Budget = best.Budget{Steps: best.NodeSteps}
 	violations := x.clearNode(node)
 	if violations < 0 {
 		return found, false
