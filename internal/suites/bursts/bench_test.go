@@ -88,6 +88,40 @@ func BenchmarkLastReplicas(b *testing.B) {
 	})
 }
 
+// BenchmarkMixedCluster compares a small pod's decision on 5,000 nodes with one on a sample. A fifth of the workloads
+// have unique pods, a tenth are Jobs, and one pod in twenty is not ready.
+func BenchmarkMixedCluster(b *testing.B) {
+	r := rand.New(rand.NewPCG(1, 3))
+	state, kinds := burst{nodes: 5000}.cluster(r), make(map[string]string)
+	for _, p := range state.Pods {
+		if kinds[p.Owner.Name] == "" {
+			kinds[p.Owner.Name] = drawKind(r)
+		}
+		p.Owner.Kind = kinds[p.Owner.Name]
+		p.Unique, p.NotReady = hasUniquePods(p.Owner.Kind), r.IntN(20) == 0
+	}
+	ties := preemption.DefaultSampling(r.IntN)
+	ties.TiesOnly = true
+	compare := func(name string, e preemption.Evaluator, remembers bool) {
+		b.Run(name, func(b *testing.B) {
+			c := fixture.NewCluster(b, state)
+			recent := burst{preemptors: 50, millicores: 1000}.play(b, c, e, remembers)
+			if remembers {
+				e.RecentVictims = recent
+			}
+			besideASample(b, c, e, 1000)
+		})
+	}
+	compare("SpareLastReplicas", preemption.Evaluator{SpareLastReplicas: true}, false)
+	compare("with RecentVictims", preemption.Evaluator{SpareLastReplicas: true}, true)
+	compare("TiesOnly", preemption.Evaluator{Sampling: ties}, false)
+	compare("all three", preemption.Evaluator{SpareLastReplicas: true, Sampling: ties}, true)
+	for _, p := range state.Pods {
+		p.Owner, p.Unique = preemption.Owner{Kind: "StatefulSet", Name: p.Name}, true
+	}
+	compare("no pod is spare", preemption.Evaluator{SpareLastReplicas: true, Sampling: ties}, true)
+}
+
 // BenchmarkUpdateOfAReplica replaces the oldest pod of a workload of 50,000, which is the index's worst case.
 func BenchmarkUpdateOfAReplica(b *testing.B) {
 	for _, indexed := range []bool{false, true} {
