@@ -258,6 +258,17 @@ func TestPodRaisedInPlaceIsNotEvictedForALowerOne(t *testing.T) {
 	}
 }
 
+// A borrower is evicted whatever its priority, so the raise would have protected nothing.
+func TestBorrowerRaisedInPlaceIsStillEvicted(t *testing.T) {
+	s, urgent := replicas(1), oneCPU("urgent", 1000)
+	s.Queues, urgent.Queue = []*preemption.Queue{{Name: "ads", Guarantee: urgent.Requests}}, "ads"
+	c := fixture.NewCluster(t, s)
+	s.Pods[0].Priority = 5000
+	if r := mustPreempt(t, new(preemption.Evaluator), c, urgent); len(r.Delete) != 1 {
+		t.Errorf("the outcome is %s, want one victim", r.Outcome)
+	}
+}
+
 func TestWarningsOfWrongNamesAndUnits(t *testing.T) {
 	type amounts = preemption.Resources
 	for name, c := range map[string]struct {

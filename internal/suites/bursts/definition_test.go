@@ -70,7 +70,7 @@ func (d definition) depleted(k *preemption.Candidate) (some, withRecentVictims b
 		}
 		child := &preemption.Pod{Namespace: victim.Namespace, Owner: preemption.Owner{Kind: "Pod", Name: victim.Name}}
 		again := running < len(lost) && len(before) > 0 || len(siblings(child, d.recent)) > 0
-		some = some || again || running < len(lost) || !isReplica(victim)
+		some = some || again || running < len(lost) || !isReplica(victim) || victim.Unique
 		withRecentVictims = withRecentVictims || again
 	}
 	return some, withRecentVictims
@@ -198,7 +198,11 @@ func TestChoiceFollowsTheDefinition(t *testing.T) {
 	branches := make(map[string]int)
 	for seed := range uint64(size.Of(150, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		c, e := fixture.NewCluster(t, tiedCluster(r)), anyEvaluator(r)
+		state, e := tiedCluster(r), anyEvaluator(r)
+		if seed%3 == 0 {
+			mix(r, state.Pods)
+		}
+		c := fixture.NewCluster(t, state)
 		for step := range 10 {
 			pod := urgent(step, 1000+1000*r.Int64N(2))
 			pod.Labels = map[string]string{"app": "x"}

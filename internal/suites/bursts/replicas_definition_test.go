@@ -33,8 +33,23 @@ func newLastReplicas(c *preemption.Cluster, recent []*preemption.Pod) lastReplic
 	return d
 }
 
+// replicasLike returns the replicas that keep the workload of a pod up: the ready ones, or all if none is ready.
 func (d lastReplicas) replicasLike(p *preemption.Pod) []*preemption.Pod {
-	return slices.DeleteFunc(slices.Clone(d.running), func(o *preemption.Pod) bool { return !sameWorkload(p, o) || !isReplica(o) })
+	all := where(d.running, func(o *preemption.Pod) bool { return sameWorkload(p, o) && isReplica(o) })
+	if ready := where(all, func(o *preemption.Pod) bool { return !o.NotReady }); len(ready) > 0 {
+		return ready
+	}
+	return all
+}
+
+func where(pods []*preemption.Pod, holds func(*preemption.Pod) bool) []*preemption.Pod {
+	return slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool { return !holds(p) })
+}
+
+func (d lastReplicas) runs(p *preemption.Pod) bool { return slices.Contains(d.running, p) }
+
+func (d lastReplicas) unique(deleted []*preemption.Pod) []*preemption.Pod {
+	return where(deleted, func(p *preemption.Pod) bool { return p.Unique && d.runs(p) })
 }
 
 // outages returns a pod for each.
@@ -72,51 +87,119 @@ func costOf(pods []*preemption.Pod) (cost int64) {
 
 // A plan is what the rule reads of a decision for a pod or for a gang.
 type plan struct {
-	victims    []*preemption.Victim
-	deleted    []*preemption.Pod
-	violations int
-	nodes      []string // of the pods that are placed
-	explained  bool     // the explanation names a spared workload
+	victims     []*preemption.Victim
+	deleted     []*preemption.Pod
+	violations  int
+	nodes       []string // of the pods that are placed
+	explanation string
 }
 
 func (d lastReplicas) realViolations(p plan) int {
 	return d.state.Release.CountViolations(fixture.Running(p.victims), d.state.DisruptionBudgets)
 }
 
-const secondIsTaken = "the second decision is taken"
+// A route is a way to a decision.
+type route int
 
-// choose also names the branch of the rule that decides.
-func (d lastReplicas) choose(e preemption.Evaluator, single bool, decide func(preemption.Evaluator) plan) (plan, string) {
-	e.SpareLastReplicas = false
-	first := decide(e)
-	from := top(d.outages(first.deleted))
-	if from == none {
-		return first, "there is no outage"
-	}
-	narrower := e
-	narrower.Eligible = func(preemptor *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
-		kept := func(p *preemption.Pod) bool {
-			return p.Priority >= from && slices.Contains(d.running, p) && !d.isSpare(p, v, single)
-		}
-		return !slices.ContainsFunc(v.Pods, kept) && (e.Eligible == nil || e.Eligible(preemptor, v, n))
-	}
-	second := decide(narrower)
-	byCost := slices.ContainsFunc(e.Orders, func(o preemption.Order) bool { return o.Name == preemption.LowestCost.Name })
-	switch {
-	case len(second.nodes) < len(first.nodes) || top(d.outages(second.deleted)) >= from:
-		return first, "the second decision fails"
-	case second.violations > first.violations || d.realViolations(second) > d.realViolations(first):
-		return first, "it violates more PDBs"
-	case top(second.deleted) > top(first.deleted):
-		return first, "it evicts a higher priority"
-	case len(second.deleted) > 2*len(first.deleted) || byCost && costOf(second.deleted) > 2*costOf(first.deleted):
-		return first, "it costs too much"
-	}
-	return second, secondIsTaken
+const (
+	forPod route = iota
+	byDefaultPlanner
+	byBestPlacement
+)
+
+const taken = "it is taken"
+
+// A verdict is the plan that the rule chooses, with what became of each of its two steps.
+type verdict struct {
+	plan
+	lastReplicas, uniquePods string
+	spared                   *preemption.Pod // the unique pod that the explanation has to name
 }
 
-func namesAnOutage(explanation string) bool {
-	return strings.Contains(explanation, "sparing the last replica of ") || strings.Contains(explanation, "has no owner")
+func (d lastReplicas) choose(e preemption.Evaluator, way route, decide func(preemption.Evaluator) plan) verdict {
+	e.SpareLastReplicas = false
+	first := decide(e)
+	v := verdict{plan: first, lastReplicas: "it does not apply", uniquePods: "it does not apply"}
+	step := func(from int32, keepsUnique bool, helps func(plan) bool) string {
+		narrower := e
+		narrower.Eligible = func(preemptor *preemption.Pod, victim *preemption.Victim, n *preemption.Node) bool {
+			kept := func(p *preemption.Pod) bool {
+				return p.Priority >= from && d.runs(p) && (!d.isSpare(p, victim, way == forPod) || keepsUnique && p.Unique)
+			}
+			return !slices.ContainsFunc(victim.Pods, kept) && (e.Eligible == nil || e.Eligible(preemptor, victim, n))
+		}
+		judge := func(next plan) string {
+			if !helps(next) {
+				return "it fails"
+			}
+			return d.judgePrice(e, from, first, v.plan, next)
+		}
+		next := decide(narrower)
+		if way == byDefaultPlanner && judge(next) != taken {
+			narrower.Budgets = preemption.BudgetsRespected
+			next = decide(narrower)
+		}
+		if len(next.nodes) < len(v.nodes) {
+			return "it fails"
+		}
+		branch := judge(next)
+		if branch == taken {
+			v.plan = next
+		}
+		return branch
+	}
+	if from := top(d.outages(first.deleted)); from != none {
+		v.lastReplicas = step(from, false, func(next plan) bool { return top(d.outages(next.deleted)) < from })
+	}
+	if unique := d.unique(v.deleted); len(unique) > 0 {
+		v.spared = slices.MinFunc(unique, func(a, b *preemption.Pod) int { return cmp.Compare(a.Priority, b.Priority) })
+		v.uniquePods = step(v.spared.Priority, true, func(next plan) bool { return d.weighOutages(next) <= d.weighOutages(v.plan) })
+	}
+	return v
+}
+
+// weighOutages lets one outage outweigh all those of lower priorities, which are between -1 and 1 here.
+func (d lastReplicas) weighOutages(p plan) (weight float64) {
+	for _, outage := range d.outages(p.deleted) {
+		weight += math.Pow(1000, float64(outage.Priority+1))
+	}
+	return weight
+}
+
+func (d lastReplicas) judgePrice(e preemption.Evaluator, spared int32, first, standing, next plan) string {
+	byCost := slices.ContainsFunc(e.Orders, func(o preemption.Order) bool { return o.Name == preemption.LowestCost.Name })
+	higher := func(p *preemption.Pod) bool { return p.Priority > spared && d.runs(p) }
+	switch {
+	case next.violations > first.violations || d.realViolations(next) > d.realViolations(first):
+		return "it violates more PDBs"
+	case top(next.deleted) > top(first.deleted):
+		return "it evicts a higher priority"
+	case len(next.deleted) > 2*len(first.deleted), byCost && costOf(next.deleted) > 2*costOf(first.deleted),
+		spared < 0 && len(where(next.deleted, higher)) > len(where(standing.deleted, higher)):
+		return "it costs too much"
+	}
+	return taken
+}
+
+func (v verdict) isExplainedBy(text string) bool {
+	namesOutage := strings.Contains(text, "sparing the last replica of ") || strings.Contains(text, "has no owner")
+	namesPod := v.spared != nil && strings.Contains(text, "sparing the unique pod "+v.spared.String())
+	return namesOutage == (v.lastReplicas == taken) && namesPod == (v.uniquePods == taken)
+}
+
+// mix makes some pods unique, some unready, and a few placeholders. In half of the clusters, the PDB then selects
+// all pods that could replace a unique one.
+func mix(r *rand.Rand, pods []*preemption.Pod) {
+	guarded := r.IntN(2) == 0
+	for _, p := range pods {
+		p.Unique, p.NotReady = r.IntN(3) == 0, r.IntN(4) == 0
+		if guarded && !p.Unique {
+			p.Labels["app"] = "x"
+		}
+		if p.Group == "" && r.IntN(len(pods)) == 0 {
+			p.Priority = -1
+		}
+	}
 }
 
 // planForPod also holds Preempt to Examine and to CheckResult.
@@ -138,7 +221,7 @@ func planForPod(t *testing.T, e preemption.Evaluator, c *preemption.Cluster, pod
 	state := c.State()
 	groups := preemption.NewGroups(state.PodGroups, nil)
 	check(t, preemptiontest.CheckResult(c, state.DisruptionBudgets, pod, r, preemptiontest.Settings{Evaluator: e, Groups: groups, Most: 8}))
-	p.explained = namesAnOutage(x.Explain())
+	p.explanation = x.Explain()
 	return p
 }
 
@@ -148,7 +231,7 @@ func planForGang(t *testing.T, e preemption.Evaluator, c *preemption.Cluster, g 
 	if e.SpareLastReplicas {
 		check(t, preemptiontest.CheckGang(c, r, preemptiontest.Settings{Evaluator: e, Most: 8}))
 	}
-	p := plan{victims: r.Victims, deleted: r.Delete, violations: r.Violations, explained: namesAnOutage(r.Explain())}
+	p := plan{victims: r.Victims, deleted: r.Delete, violations: r.Violations, explanation: r.Explain()}
 	for _, a := range r.Assignments {
 		if a.Node != nil && r.Outcome != preemption.OutcomeUnhelpful {
 			p.nodes = append(p.nodes, a.Node.Name)
@@ -173,12 +256,12 @@ func addQueues(r *rand.Rand, state *preemption.ClusterState) {
 func TestLastReplicasFollowTheDefinition(t *testing.T) {
 	t.Parallel()
 	branches := make(map[string]int)
-	for seed := range uint64(size.Of(120, 1200)) {
+	for seed := range uint64(size.Of(300, 2400)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { playAgainstDefinition(t, seed, branches) })
 	}
 	t.Log(branches)
-	if len(branches) != 5+6 {
-		t.Errorf("want five reasons to keep the first decision, and six routes that take the second: %v", branches)
+	if len(branches) != 2*(5+7) {
+		t.Errorf("want for each step five reasons to drop it, and that it is taken on six routes and with VictimsBest: %v", branches)
 	}
 }
 
@@ -189,7 +272,10 @@ func playAgainstDefinition(t *testing.T, seed uint64, branches map[string]int) {
 	if queue != "" {
 		addQueues(r, &state)
 	}
-	c, route, remembers := fixture.NewCluster(t, state), seed%3, r.IntN(2) == 0
+	if seed%300 >= 120 { // the other seeds set neither field
+		mix(r, state.Pods)
+	}
+	c, way, remembers := fixture.NewCluster(t, state), route(seed%3), r.IntN(2) == 0
 	for step := range 5 {
 		g := gangOf(2, 1000+1000*r.Int64N(2))
 		g.MinCount = r.IntN(2)
@@ -197,20 +283,25 @@ func playAgainstDefinition(t *testing.T, seed uint64, branches map[string]int) {
 			m.Queue = queue
 		}
 		decide := func(e preemption.Evaluator) plan {
-			if route == 0 {
+			if way == forPod {
 				return planForPod(t, e, c, g.Members[0])
 			}
-			return planForGang(t, e, c, g, planners[route-1])
+			return planForGang(t, e, c, g, planners[way-byDefaultPlanner])
 		}
 		got := decide(e)
-		want, branch := newLastReplicas(c, e.RecentVictims).choose(e, route == 0, decide)
-		if !slices.Equal(got.deleted, want.deleted) || !slices.Equal(got.nodes, want.nodes) || got.explained != (branch == secondIsTaken) {
-			t.Fatalf("step %d: got %+v, want %+v, because %s", step, got, want, branch)
+		want := newLastReplicas(c, e.RecentVictims).choose(e, way, decide)
+		if !slices.Equal(got.deleted, want.deleted) || !slices.Equal(got.nodes, want.nodes) || !want.isExplainedBy(got.explanation) {
+			t.Fatalf("decision %d: got %+v, want %+v", step, got, want)
 		}
-		if branch == secondIsTaken {
-			branch = fmt.Sprintf("%s on route %d in queue %q", branch, route, queue)
+		for name, branch := range map[string]string{"last replicas": want.lastReplicas, "unique pods": want.uniquePods} {
+			if branch == taken && way == forPod && e.Victims == preemption.VictimsBest {
+				branches[name+": it is taken with VictimsBest"]++
+			}
+			if branch == taken {
+				branch = fmt.Sprintf("%s on route %d in queue %q", branch, way, queue)
+			}
+			branches[name+": "+branch]++
 		}
-		branches[branch]++
 		if remembers {
 			e.RecentVictims = append(e.RecentVictims, got.deleted...)
 		}
@@ -232,6 +323,9 @@ func TestLastReplicasLeaveNobodyPendingUnderAnySettings(t *testing.T) {
 		q := w.Crowded()
 		for _, p := range q.State.Pods {
 			p.Owner = preemption.Owner{Kind: "ReplicaSet", Name: world.Pick(w, "web", "web", "api", p.Name)}
+			if seed%4 >= 2 {
+				p.Unique, p.NotReady = world.Pick(w, true, false, false), world.Pick(w, true, false, false)
+			}
 		}
 		c, sparing := fixture.NewCluster(t, q.State), q.Evaluator
 		sparing.SpareLastReplicas = true
@@ -241,7 +335,7 @@ func TestLastReplicasLeaveNobodyPendingUnderAnySettings(t *testing.T) {
 				return
 			}
 			changed++
-			if outcome != preemption.OutcomePreempt && outcome != preemption.OutcomeFits || len(d.outages(plainDeleted)) == 0 ||
+			if outcome != preemption.OutcomePreempt && outcome != preemption.OutcomeFits || len(d.outages(plainDeleted))+len(d.unique(plainDeleted)) == 0 ||
 				len(deleted) > 2*len(plainDeleted) || top(deleted) > top(plainDeleted) {
 				t.Errorf("seed %d: the rule turns %s %v into %s %v", seed, plainOutcome, plainDeleted, outcome, deleted)
 			}

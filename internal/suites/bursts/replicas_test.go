@@ -209,3 +209,23 @@ func protect(state *preemption.ClusterState, owner string, allowed int32) {
 	pdb := &preemption.PodDisruptionBudget{Name: owner, Allowed: allowed, Selector: &preemption.Selector{MatchLabels: labels}}
 	state.DisruptionBudgets = append(state.DisruptionBudgets, pdb)
 }
+
+// The two pods of model would go together, so neither is spare.
+func TestReplicaInTheSameAtomicGroupDoesNotStay(t *testing.T) {
+	state := fullNodes("web-0 critical", "web-1, web-2", "model-1", "model-2", "checkout")
+	state.PodGroups = []*preemption.PodGroup{{Name: "model", DisruptionMode: preemption.DisruptAll}}
+	state.Pods[3].Group, state.Pods[4].Group = "model", "model"
+	wantVictims(t, preemption.Evaluator{SpareLastReplicas: true}, state, 1200, "web-1", "web-2")
+}
+
+// kube-scheduler's count charges the allowed eviction to cart, which stays. So both nodes report one violation, but only
+// that of web is real.
+func TestRealViolationDoesNotReplaceAnImaginedOne(t *testing.T) {
+	state := fullNodes("web-0 critical, web-1", "cart, checkout")
+	protect(&state, "web", 0)
+	protect(&state, "checkout", 1)
+	cart, checkout := state.Pods[2], state.Pods[3]
+	cart.Labels = checkout.Labels
+	cart.Requests[preemption.CPU], checkout.Requests[preemption.CPU] = 200, 1000
+	wantVictims(t, preemption.Evaluator{SpareLastReplicas: true}, state, 600, "checkout")
+}

@@ -1,6 +1,7 @@
 package bursts
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -46,7 +47,11 @@ func TestSampleOfTiesDoesNoMoreHarmThanTheBestOfAllNodes(t *testing.T) {
 	moved := 0
 	for seed := range uint64(size.Of(150, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 7))
-		c, e := fixture.NewCluster(t, tiedCluster(r)), anyEvaluator(r)
+		state, e := tiedCluster(r), anyEvaluator(r)
+		if seed%3 == 0 {
+			mix(r, state.Pods)
+		}
+		c := fixture.NewCluster(t, state)
 		e.SpareLastReplicas = seed%2 == 0
 		for step := range uint64(6) {
 			pod := urgent(0, 1000+1000*r.Int64N(2))
@@ -87,6 +92,8 @@ func isWorse(e preemption.Evaluator, c *preemption.Cluster, got, best *preemptio
 	bestDepletes, bestAgain := recent.depleted(was)
 	outages, bestOutages := replicas.outages(got.Delete), replicas.outages(best.Delete)
 	return !recent.equallyCheap(is, was) || depletes && !bestDepletes || again && !bestAgain ||
+		len(replicas.unique(got.Delete)) > len(replicas.unique(best.Delete)) ||
+		len(where(got.Delete, replicas.runs)) > len(where(best.Delete, replicas.runs)) ||
 		len(outages) > len(bestOutages) || top(outages) > top(bestOutages)
 }
 
@@ -99,4 +106,108 @@ func TestContrastKeepsToTheSample(t *testing.T) {
 	if r.Delete[0].Name != "cheapest" || r.Contrast.Upstream.Delete[0].Name != "sampled" {
 		t.Errorf("%v is evicted, and %v", r.Delete, r.Contrast)
 	}
+}
+
+// replicated has one replica of web on each node.
+func replicated(nodes int) preemption.ClusterState {
+	var pods []string
+	for i := range nodes {
+		pods = append(pods, fmt.Sprintf("web-%d ReplicaSet/web", i))
+	}
+	return onePerNode(pods...)
+}
+
+// One victim makes room for eight preemptors, so 32 of them need four.
+func TestBurstSharesItsVictimsInSpiteOfTheSample(t *testing.T) {
+	t.Parallel()
+	for _, showsEvictions := range []bool{true, false} {
+		c, evicted := fixture.NewCluster(t, replicated(1000)), make(map[string]bool)
+		e := preemption.Evaluator{SpareLastReplicas: true}
+		for i := range 32 {
+			e.Sampling = tiesIn(100, uint64(i))
+			x, err := e.Examine(t.Context(), c, urgent(i, 125))
+			check(t, err)
+			e.Sampling = tiesIn(100, uint64(i))
+			r, err := e.Preempt(t.Context(), c, urgent(i, 125))
+			check(t, err)
+			if r.Node != x.Node || i%8 > 0 && !evicted[r.Victims[0].Pods[0].Name] {
+				t.Fatalf("pod %d evicts %v, and Examine chooses %v by %q", i, r.Victims, x.Victims, x.DecidedBy)
+			}
+			evicted[r.Victims[0].Pods[0].Name] = true
+			if !showsEvictions {
+				e.RecentVictims = append(e.RecentVictims, r.Delete...)
+				r.Victims, r.Delete = nil, nil
+			}
+			check(t, c.Commit(r))
+		}
+		if len(evicted) != 4 {
+			t.Errorf("the victims are %v, want four", evicted)
+		}
+	}
+}
+
+func TestOnlyAnEquallyCheapEarlierVictimIsShared(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*preemption.Pod)
+		want   string
+	}{
+		"an earlier victim": {func(*preemption.Pod) {}, "web-3"},
+		"a dearer one":      {func(p *preemption.Pod) { p.Priority = 1 }, "web-2"},
+		"a stuck one":       {func(p *preemption.Pod) { p.TerminatesAt = p.Start }, "web-2"},
+		"a deleted pod":     {func(p *preemption.Pod) { p.Termination = preemption.TerminatingOther }, "web-2"},
+	} {
+		state := fullNodes("web-1, web-2", "web-3, web-4", "web-5, web-6")
+		state.Pods[2].Termination = preemption.TerminatingByPreemption
+		c.change(state.Pods[2])
+		e := preemption.Evaluator{
+			Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}, Eligible: preemption.SpareStuck(state.Pods[5].Start, 0),
+		}
+		x, err := e.Examine(t.Context(), fixture.NewCluster(t, state), urgent(0, 600))
+		check(t, err)
+		reported := x.Nodes[slices.Index(state.Nodes, x.Node)].Candidate
+		if x.Victims[0].Pods[0].Name != c.want || !slices.Equal(reported.Victims, x.Victims) || len(x.Candidates) != 3 {
+			t.Errorf("%s: want %s, but got:\n%s", name, c.want, x.Explain())
+		}
+	}
+}
+
+// If the PDB allows nothing, the nominee waits for its turn. Otherwise its eviction has failed, and it has to move on.
+func TestNewDrawMovesOnlyANomineeThatDoesNotWait(t *testing.T) {
+	for allowed, waits := range []bool{true, false} {
+		state := replicated(500)
+		protect(&state, "web", int32(allowed))
+		c, e, nodes := fixture.NewCluster(t, state), preemption.Evaluator{Sampling: tiesIn(100, 1)}, make(map[string]bool)
+		for range 7 {
+			r, err := e.Preempt(t.Context(), c, urgent(0, 1000))
+			check(t, err)
+			if turn, _ := c.InTurn(r, nil); waits != (len(turn.Delete) == 0) {
+				t.Fatalf("the turn has the victims %v", turn.Delete)
+			}
+			r.Victims, r.Delete = nil, nil
+			check(t, c.Commit(r))
+			nodes[r.Node.Name] = true
+		}
+		if waits != (len(nodes) == 1) {
+			t.Errorf("the PDB allows %d, and the pod is nominated to %v", allowed, nodes)
+		}
+	}
+}
+
+// Without an Offset, the sample is the first node that the pod can use.
+func TestUnusableNodesAreNotDrawn(t *testing.T) {
+	state, e := replicated(4), preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}}
+	state.Nodes[0].Unschedulable = true
+	wantVictims(t, e, state, 1000, "web-1")
+	e.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
+		return preemption.Status{Code: preemption.Unresolvable}, n.Name == "node-1"
+	}
+	wantVictims(t, e, state, 1000, "web-2")
+}
+
+func TestNoSampleIsDrawnBesideAnExtender(t *testing.T) {
+	keepAll := func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+		return all, nil
+	}
+	e := preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}, Extenders: []preemption.Extender{{Process: keepAll}}}
+	wantVictims(t, e, replicated(3), 1000, "web-2")
 }

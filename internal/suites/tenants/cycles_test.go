@@ -153,6 +153,7 @@ func TestClustersSettleWithSpareLastReplicas(t *testing.T) {
 			w := contended(t, seed)
 			w.Policy.Evaluator.SpareLastReplicas = spare
 			for i, a := range w.Arrivals {
+				a.Pod.Unique = seed%2 == 1 && i%4 == 1
 				if i%3 > 0 { // the others stay the only pods of their workloads
 					a.Pod.Owner.Name = a.Pod.Queue
 				}
