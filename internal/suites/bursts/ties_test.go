@@ -211,3 +211,21 @@ func TestNoSampleIsDrawnBesideAnExtender(t *testing.T) {
 	e := preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}, Extenders: []preemption.Extender{{Process: keepAll}}}
 	wantVictims(t, e, replicated(3), 1000, "web-2")
 }
+
+// On the sampled node, the youngest pod is a last replica too.
+func TestSampleKeepsThePodsThatAnEarlierStepKept(t *testing.T) {
+	e := preemption.Evaluator{SpareLastReplicas: true, Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}}
+	wantVictims(t, e, fullNodes("web-1, cart", "web-2, checkout"), 600, "web-1")
+}
+
+func TestSampledDecisionIsExactAndCountsAllFilterRuns(t *testing.T) {
+	c, e := fixture.NewCluster(t, replicated(3)), preemption.Evaluator{Victims: preemption.VictimsBest}
+	plain, err := e.Examine(t.Context(), c, urgent(0, 1000))
+	check(t, err)
+	e.Sampling = &preemption.Sampling{Min: 1, TiesOnly: true}
+	x, err := e.Examine(t.Context(), c, urgent(0, 1000))
+	check(t, err)
+	if want := plain.FilterRuns + plain.Nodes[0].FilterRuns; x.Node == plain.Node || !x.Exact || x.FilterRuns != want {
+		t.Errorf("%s is chosen, exact: %t, after %d filter runs; want another node after %d", x.Node.Name, x.Exact, x.FilterRuns, want)
+	}
+}

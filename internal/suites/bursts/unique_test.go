@@ -85,3 +85,12 @@ func TestReadinessChangesOnlyTheClusterThatIsUpdated(t *testing.T) {
 	check(t, clone.UpdatePod(state.Pods[0]))
 	want(clone, "api-2")
 }
+
+// api-1 has been evicted. It counts as lost once, whether or not the cluster shows that yet.
+func TestRecentVictimIsNotTheReadyReplicaThatStays(t *testing.T) {
+	for _, shown := range []preemption.Termination{preemption.NotTerminating, preemption.TerminatingByPreemption} {
+		state := fullNodes("api-1 critical", "api-2 critical unready", "web-0 critical", "web-1, web-2", "api-3")
+		state.Pods[0].Termination = shown
+		wantVictims(t, preemption.Evaluator{SpareLastReplicas: true, RecentVictims: state.Pods[:1]}, state, 1200, "web-1", "web-2")
+	}
+}
