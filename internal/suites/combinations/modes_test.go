@@ -89,6 +89,12 @@ var modeRows = []struct {
 		high.Release, critical.Release = preemption.Release137, preemption.Release137
 		return m.victims(byDefault, high, 8) + "/" + m.victims(byDefault, critical, 8)
 	}},
+	{"If only the groups have priorities", [3]string{"high", "high", "low"}, func(m inMode) string {
+		s := state{Nodes: machines("a", "b"), PodGroups: list(group("high", 0), group("low", 0))}
+		s.PodGroups[0].Priority, s.PodGroups[1].Priority = 20, 10
+		s.Pods = slices.Concat(inGroup("high", whole("high", "a", 0)), inGroup("low", whole("low", "b", 0)))
+		return m.victims(byDefault, s, 8)
+	}},
 	{"May a preemptor evict its own", [3]string{"member", "", ""}, func(m inMode) string {
 		return listed(askPod(m.T, byDefault, m.cluster(groupedAt(0, 0)), inGroup("job", whole("late", "", 50))[0]).Delete)
 	}},
@@ -182,5 +188,30 @@ func TestTableOfModes(t *testing.T) {
 		if got != row.answers || !strings.HasPrefix(lines[i], "| "+row.question) {
 			t.Errorf("%s\n%s: got %q, want %q", lines[i], row.question, got, row.answers)
 		}
+	}
+}
+
+func TestExceptionsInTheTableOfModes(t *testing.T) {
+	plain, tenants := inMode{t, modes[0]}, inMode{t, modes[2]}
+	s := state{Nodes: machines("a", "b"), Pods: list(evicted(whole("leaving", "a", 2)), whole("batch", "b", 1))}
+	if r := askGang(t, byDefault, plain.cluster(s), gang("job", 50, whole("worker", "", 50)), preemption.BestPlacement{}); len(r.Delete) > 0 {
+		t.Errorf("BestPlacement evicts %v instead of waiting", r.Delete)
+	}
+
+	s.Release, s.PodGroups = preemption.Release134, list(group("elastic", 1))
+	for custom, want := range map[bool]string{false: "batch", true: ""} {
+		s.CustomGroups = custom
+		if got := plain.victims(byDefault, s, 8); got != want {
+			t.Errorf("on 1.34 with an elastic group and CustomGroups %t, the victims are %q, want %q", custom, got, want)
+		}
+	}
+
+	s = state{Nodes: machines("a", "b"), Pods: list(whole("web", "a", 0), whole("api", "b", 0))}
+	e := preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1, TiesOnly: true, Offset: func(int) int { return 1 }}}
+	sampled := tenants.victims(e, s, 8)
+	e.RecentVictims = list(s.Pods[1].Clone())
+	e.RecentVictims[0].UID = "earlier"
+	if got := tenants.victims(e, s, 8); sampled != "api" || got != "web" {
+		t.Errorf("among tenants the sample evicts %s, and with RecentVictims %s", sampled, got)
 	}
 }
