@@ -23,7 +23,7 @@ type Examination struct {
 	Candidates []*Candidate
 	// DecidedBy names the order that told the chosen node from the last of its
 	// rivals, "" if there was no rival or none could. If RecentVictims or SpareLastReplicas has changed
-	// the choice, it names the workload that was spared.
+	// the choice, it names the workload or pod that was spared.
 	DecidedBy string
 }
 
