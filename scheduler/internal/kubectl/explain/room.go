@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
@@ -14,15 +15,19 @@ import (
 type room struct {
 	*preemption.NodeReport
 	evicted []*preemption.Pod
-	free    preemption.Resources // of the resources that the pod needs
+	// A simulation surveys all nodes for each pending workload, and a map for each room would be slow.
+	resources []string // those that the pod needs
+	amounts   []int64  // what is free of each
 }
+
+func (r *room) free(resource string) int64 { return r.amounts[slices.Index(r.resources, resource)] }
 
 // available returns what is free of a resource. The room may be nil or overcommitted.
 func (r *room) available(resource string) int64 {
 	if r == nil {
 		return 0
 	}
-	return max(r.free[resource], 0)
+	return max(r.free(resource), 0)
 }
 
 // A survey finds the nodes that a pod could use if it requested less. The scheduler does not tell,
@@ -31,6 +36,7 @@ type survey struct {
 	situation *situation.Situation
 	pod       *preemption.Pod
 	needs     preemption.Resources // the pod's requests, and one pod slot
+	resources []string             // the keys of needs, sorted
 	filters   preemption.Prepared  // all but the one for resources; nil if none concerns the pod
 	// The rooms of the nodes that are not known to be ruled out for good: with all their pods, and
 	// without those of lower priority if the pod may preempt.
@@ -46,6 +52,8 @@ func newSurvey(s *situation.Situation, pod *preemption.Pod, x *preemption.Examin
 		return nil, err
 	}
 	v := &survey{situation: s, pod: pod, needs: needsOf(pod), filters: filters}
+	v.resources = slices.Sorted(maps.Keys(v.needs))
+	v.asIs, v.cleared = make([]room, 0, len(x.Nodes)), make([]room, 0, len(x.Nodes))
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
 		if n.Filter.Code == preemption.Unresolvable && n.Filter.Filter != names.NodeResourcesFit || !v.offersAll(n.Node) {
@@ -73,7 +81,7 @@ func needsOf(pod *preemption.Pod) preemption.Resources {
 
 // offersAll is false for a node that has none of a requested resource, such as GPUs.
 func (v *survey) offersAll(n *preemption.Node) bool {
-	for resource := range v.needs {
+	for _, resource := range v.resources {
 		if n.Allocatable[resource] == 0 && resource != preemption.PodCount {
 			return false
 		}
@@ -82,19 +90,18 @@ func (v *survey) offersAll(n *preemption.Node) bool {
 }
 
 func (v *survey) roomsOn(n *preemption.NodeReport) (asIs, cleared room) {
-	staying := v.nominatedTo(n.Node)
+	bound, nominated := v.situation.Cluster.PodsOn(n.Node), v.nominatedTo(n.Node)
 	var lower []*preemption.Pod
-	for _, p := range v.situation.Cluster.PodsOn(n.Node) {
+	for _, p := range bound {
 		if p.Priority < v.pod.Priority {
 			lower = append(lower, p)
-		} else {
-			staying = append(staying, p)
 		}
 	}
-	asIs, cleared = room{n, nil, preemption.Resources{}}, room{n, lower, preemption.Resources{}}
-	for resource := range v.needs {
-		cleared.free[resource] = n.Node.Allocatable[resource] - used(staying, resource)
-		asIs.free[resource] = cleared.free[resource] - used(lower, resource)
+	asIs = room{n, nil, v.resources, make([]int64, len(v.resources))}
+	cleared = room{n, lower, v.resources, make([]int64, len(v.resources))}
+	for i, resource := range v.resources {
+		asIs.amounts[i] = n.Node.Allocatable[resource] - used(bound, resource) - used(nominated, resource)
+		cleared.amounts[i] = asIs.amounts[i] + used(lower, resource)
 	}
 	return asIs, cleared
 }
@@ -118,12 +125,11 @@ func (v *survey) nominatedTo(n *preemption.Node) []*preemption.Pod {
 
 // alsoLacks returns the other resources of which the room has too little, sorted.
 func (v *survey) alsoLacks(r room, resource string) (others []string) {
-	for other, amount := range v.needs {
-		if other != resource && r.free[other] < amount {
+	for _, other := range v.resources {
+		if other != resource && r.free(other) < v.needs[other] {
 			others = append(others, other)
 		}
 	}
-	slices.Sort(others)
 	return others
 }
 
@@ -187,9 +193,9 @@ func (v *survey) roomiest(rooms []room, resource string, wanted func(room) bool)
 
 // byFree sorts a copy of the rooms by how much of a resource is free, the most first.
 func byFree(rooms []room, resource string) []room {
-	return slices.SortedStableFunc(slices.Values(rooms), func(a, b room) int {
-		return cmp.Compare(b.free[resource], a.free[resource])
-	})
+	sorted := slices.Clone(rooms)
+	slices.SortStableFunc(sorted, func(a, b room) int { return cmp.Compare(b.free(resource), a.free(resource)) })
+	return sorted
 }
 
 // largest returns the most that is allocatable on a node which is not ruled out for good.

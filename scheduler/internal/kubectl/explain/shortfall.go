@@ -68,7 +68,7 @@ func (v *survey) figures(resource string) (f figures, err error) {
 	f.asIs, err = v.roomiest(v.asIs, resource, wanted)
 	if err == nil && f.asIs == nil {
 		f.nodes = "the suitable nodes that lack it"
-		wanted = func(r room) bool { return r.free[resource]-used(r.evicted, resource) < v.needs[resource] }
+		wanted = func(r room) bool { return r.free(resource)-used(r.evicted, resource) < v.needs[resource] }
 		f.asIs, err = v.roomiest(v.asIs, resource, wanted)
 	}
 	if err != nil {
@@ -140,7 +140,7 @@ func describePodSlots(f figures) string {
 		return "the nodes that have too many pods are ruled out for other reasons too"
 	}
 	limit := r.Node.Allocatable[preemption.PodCount]
-	taken := limit - r.free[preemption.PodCount] + int64(len(r.evicted))
+	taken := limit - r.free(preemption.PodCount) + int64(len(r.evicted))
 	full := fmt.Sprintf("node %s has %d of %d slots taken", r.Node.Name, taken, limit)
 	switch {
 	case f.alsoLacking != "":
@@ -155,7 +155,7 @@ func describePodSlots(f figures) string {
 // The scheduler's own message blames only the resource for that node.
 func (v *survey) ruledOut(f figures) (string, error) {
 	for _, r := range byFree(v.asIs, f.resource) {
-		if f.asIs != nil && r.free[f.resource] <= f.asIs.free[f.resource] {
+		if f.asIs != nil && r.free(f.resource) <= f.asIs.free(f.resource) {
 			break
 		}
 		if !reportsShortage(r.NodeReport, f.resource) {
