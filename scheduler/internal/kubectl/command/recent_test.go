@@ -46,3 +46,10 @@ func TestSimulationCountsASharedVictimOnce(t *testing.T) {
 		podDoc("p", "Job", "", 100, 2, "") + podDoc("q", "Job", "", 100, 2, "") + podDoc("r", "Job", "", 50, 4, "")
 	runCases(t, []commandCase{{"", cluster, "", "simulate" + withPluginArgs(t, "") + " -o wide", 0, `Deployment/web +0 +2 `}})
 }
+
+// The kubelet evicts a pod of web for a critical pod. The plugin does not know that, and takes a second.
+func TestSimulationDoesNotRememberAKubeletsVictim(t *testing.T) {
+	critical := doc("v1 Pod", "agent", podSpec(2_000_000_000, 4, "nodeName: a0, priorityClassName: system-cluster-critical"))
+	question := "simulate" + withPluginArgs(t, "") + " -o wide"
+	runCases(t, []commandCase{{"", webAndOld() + podDoc("p", "Job", "", 100, 4, ""), critical, question, 0, `Deployment/web +0 +2 `}})
+}

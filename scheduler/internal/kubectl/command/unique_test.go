@@ -3,6 +3,10 @@ package command
 import (
 	"strings"
 	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
 func readyDoc(pod string) string {
@@ -35,4 +39,18 @@ func TestUniqueAndUnreadyPodsAreReadFromTheInput(t *testing.T) {
 	}
 	failing := first + readyDoc(podDoc("web-b1", "Deployment", "b1", 1, 4, "tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute}]")) + nodeDoc("b1") + rest
 	runCases(t, []commandCase{{"the other's node fails", failing, "", `explain p --what-if "node b1=fail"` + on, 0, "^pod/search-c1\n"}})
+}
+
+func TestReplacementOfAReadyPodBeginsUnready(t *testing.T) {
+	contents := &dump.Contents{Namespace: "default"}
+	if err := contents.Read(strings.NewReader(filledBy("step", "Workflow", "a1")), "the test"); err != nil {
+		t.Fatal(err)
+	}
+	s, err := situation.New(contents, preemption.Release137, nil, situation.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if created, err := s.Create(s.Cluster.Pod("default", "step-a1")); err != nil || !created.NotReady || !created.Unique {
+		t.Errorf("got %#v and %v, want a unique pod that is not ready", created, err)
+	}
 }
