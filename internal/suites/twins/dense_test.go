@@ -121,7 +121,7 @@ func TestLimitOfAWholeSearch(t *testing.T) {
 		pod            string
 		looks          int64
 	}{
-		{"engine", "best+cost", func(*preemption.Evaluator) {}, "anti-50", 4000},
+		{"engine", "best+cost", func(*preemption.Evaluator) {}, "plain-75", 5000},
 		{"Accept", "best+cost", func(e *preemption.Evaluator) {
 			e.Accept = preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 10 })
 		}, "plain-50", 4000},
@@ -134,7 +134,11 @@ func TestLimitOfAWholeSearch(t *testing.T) {
 				size.FullOnly(t)
 			}
 			t.Parallel()
-			c, pods := denseCluster(t, world.Dense{Nodes: 200, PDBs: 33, Queues: x.name == "queues"})
+			d := world.Dense{Nodes: 200, PDBs: 33, Queues: x.name == "queues"}
+			if x.name == "engine" {
+				d.Nodes = 800 // its rounds would nearly finish on fewer
+			}
+			c, pods := denseCluster(t, d)
 			p := pods[slices.IndexFunc(pods, func(p *preemption.Pod) bool { return p.Name == x.pod })]
 			if p.Queue != "" {
 				p.Queue = "team1" // it may reclaim
