@@ -121,7 +121,7 @@ func TestLimitOfAWholeSearch(t *testing.T) {
 		pod            string
 		looks          int64
 	}{
-		{"engine", "best+cost", func(*preemption.Evaluator) {}, "plain-75", 5000},
+		{"engine", "best+cost", func(*preemption.Evaluator) {}, "plain-75", 3000},
 		{"Accept", "best+cost", func(e *preemption.Evaluator) {
 			e.Accept = preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 10 })
 		}, "plain-50", 4000},
