@@ -16,9 +16,10 @@ import (
 // the vector says. Compared in that order the vector is not worse than any such
 // set.
 type bounds struct {
-	play  []int   // units that may be taken, most important first
-	total []int64 // suffix×dims + dim: what all of it frees
-	musts []int   // by suffix: how many units have to go
+	play   []int   // units that may be taken, most important first
+	total  []int64 // suffix×dims + dim: what all of it frees
+	musts  []int   // by suffix: how many units have to go
+	forced []int64 // suffix×dims + dim: what these free
 	// tops is by suffix the least Top of the first unit taken, if none is before:
 	// what is behind the last index that can reach the goal comes too late.
 	tops []int64
@@ -30,8 +31,8 @@ type bounds struct {
 	// Of a suffix, for every count m: the most that m units free, the least that
 	// they cost, and so on. Where there are very many units the rankings of all
 	// stand for those of each suffix.
-	freed  []ranking // by dimension
-	spent  []ranking // the same for the units that surely violate a budget
+	freed  []ranking // by dimension, without the units that have to go
+	spent  []ranking // by dimension, only the units that surely violate a budget
 	sums   ranking
 	pods   ranking
 	starts ranking
@@ -105,7 +106,7 @@ func (s *Solver) suffixes() {
 	// From the back, each suffix from the one that is shorter by a unit.
 	n, w := len(s.play), len(s.missing)
 	s.total, s.clean = reset(s.total, (n+1)*w), reset(s.clean, (n+1)*w)
-	s.musts = reset(s.musts, n+1)
+	s.musts, s.forced = reset(s.musts, n+1), reset(s.forced, (n+1)*w)
 	s.highest, s.lowest = reset(s.highest, n+1), reset(s.lowest, n+1)
 	s.highest[n], s.lowest[n] = math.MinInt64, math.MaxInt64
 	s.odd = false
@@ -115,6 +116,7 @@ func (s *Solver) suffixes() {
 		spent := s.spentPods(u) > 0
 		for d, a := range s.amounts(s.play[i]) {
 			s.total[i*w+d] = add(s.total[(i+1)*w+d], a)
+			s.forced[i*w+d] = add(s.forced[(i+1)*w+d], a-s.optional(i, d))
 			s.clean[i*w+d] = s.clean[(i+1)*w+d]
 			if !spent {
 				s.clean[i*w+d] = add(s.clean[i*w+d], a)
@@ -145,6 +147,14 @@ func (s *Solver) suffixes() {
 			s.tops[i] = min(s.tops[i], s.unit(i).Cost.Top)
 		}
 	}
+}
+
+// optional returns what the i-th unit in play frees in a dimension, or zero if it has to go anyway.
+func (s *Solver) optional(i, d int) int64 {
+	if s.unit(i).Must {
+		return 0
+	}
+	return s.amounts(s.play[i])[d]
 }
 
 // reachable reports whether the suffix can make up what is still missing.
@@ -180,7 +190,7 @@ func (s *Solver) rank() {
 		s.freed, s.spent = append(s.freed, ranking{}), append(s.spent, ranking{})
 	}
 	for d := range w {
-		s.freed[d].fill(s.rows, n, true, func(i int) int64 { return s.Amounts[s.play[i]*w+d] })
+		s.freed[d].fill(s.rows, n, true, func(i int) int64 { return s.optional(i, d) })
 		if s.clean[d] < s.total[d] {
 			s.spent[d].fill(s.rows, n, true, func(i int) int64 { return min(s.spentPods(s.unit(i)), 1) * s.Amounts[s.play[i]*w+d] })
 		}
@@ -211,18 +221,13 @@ func (s *Solver) inRow(i int) int { return len(s.play) - s.row(i) }
 
 // fewest returns how many units of the suffix it takes at least: more than there
 // are if all of them are not enough. Something has to go if nothing has yet. If
-// a unit is given it is one of them.
+// a unit is given it is one of them, and not one that has to go anyway.
 func (s *Solver) fewest(i, with int) int {
-	// Those that have to go are among them. A given unit may be one of those, so it
-	// is not counted twice.
-	least, row, count := s.musts[i], s.row(i), s.inRow(i)
-	if with >= 0 {
-		least = max(least-1, 0)
-	}
-
-	// In each dimension the largest make up what is missing with the fewest. With a
-	// given unit, the others make up the rest.
+	// The given unit and those that have to go leave something missing. In each
+	// dimension the largest of the others make that up with the fewest.
+	least, row, count := 0, s.row(i), s.inRow(i)
 	for d, m := range s.missing {
+		m = subtract(m, s.forced[i*len(s.missing)+d])
 		if with >= 0 {
 			m = subtract(m, s.Amounts[with*len(s.missing)+d])
 		}
@@ -231,6 +236,7 @@ func (s *Solver) fewest(i, with int) int {
 			least++
 		}
 	}
+	least += s.musts[i]
 	if with >= 0 {
 		return least + 1
 	}
