@@ -127,7 +127,7 @@ func TestLimitOfAWholeSearch(t *testing.T) {
 		}, "plain-50", 4000},
 		{"sample", "best+cost+sample", func(*preemption.Evaluator) {}, "plain-50", 6000},
 		{"every node", "best+cost", func(e *preemption.Evaluator) { e.Filters = world.ByPods(nil) }, "plain-50", 6000},
-		{"queues", "best+batch", func(*preemption.Evaluator) {}, "plain-12", 400_000},
+		{"queues", "best+respected", func(*preemption.Evaluator) {}, "plain-25", 200_000},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			if x.name == "Accept" || x.name == "sample" {
@@ -135,8 +135,8 @@ func TestLimitOfAWholeSearch(t *testing.T) {
 			}
 			t.Parallel()
 			d := world.Dense{Nodes: 200, PDBs: 33, Queues: x.name == "queues"}
-			if x.name == "engine" {
-				d.Nodes = 800 // its rounds would nearly finish on fewer
+			if x.name == "engine" || d.Queues {
+				d.Nodes = 800 // their bounds would nearly finish the search on fewer
 			}
 			c, pods := denseCluster(t, d)
 			p := pods[slices.IndexFunc(pods, func(p *preemption.Pod) bool { return p.Name == x.pod })]
