@@ -8,6 +8,8 @@ type pass struct {
 	*Evaluator
 	// losses reads RecentVictims at its first call, for all passes of a decision. It is nil if no setting needs it.
 	losses func() *losses
+	// effort counts the steps that VictimsBest has taken in all passes, which share one limit. It is nil for a lone pass.
+	effort *int
 	// narrowed says that a step has made fewer pods eligible, which an explanation mentions.
 	narrowed bool
 	// kept is set if Eligible is kept.allows. The engine then asks kept itself, which is faster.
@@ -18,10 +20,23 @@ func (e *Evaluator) firstPass(c *Cluster) pass {
 	if len(e.RecentVictims) == 0 && !e.mayRevise() {
 		return pass{Evaluator: e}
 	}
-	return pass{Evaluator: e, losses: sync.OnceValue(func() *losses { return newLosses(c, e.RecentVictims) })}
+	return pass{Evaluator: e, effort: new(int), losses: sync.OnceValue(func() *losses { return newLosses(c, e.RecentVictims) })}
 }
 
 func (e *Evaluator) mayRevise() bool { return e.SpareLastReplicas || e.Sampling.breaksTies() }
+
+func (e pass) effortSoFar() int {
+	if e.effort == nil {
+		return 0
+	}
+	return *e.effort
+}
+
+func (e pass) setEffort(steps int) {
+	if e.effort != nil {
+		*e.effort = steps
+	}
+}
 
 // clone returns a pass whose settings can be changed.
 func (e pass) clone() pass {

@@ -14,7 +14,7 @@ const (
 	SearchSteps = 10_000_000 // once all nodes together have taken these, the others get only FirstSteps
 )
 
-// A Budget shares the steps of one search among its nodes.
+// A Budget shares the steps of one decision among its nodes.
 type Budget struct {
 	Context context.Context // ends the search when it is done; may be nil
 	Spent   int             // in plain steps

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
@@ -167,6 +168,33 @@ func TestLimitOfAWholeSearch(t *testing.T) {
 			both := []*preemption.Candidate{{Victims: r.Victims, Violations: r.Violations}, {Victims: reprieve.Victims, Violations: reprieve.Violations}}
 			if k, _ := preemption.PickOneNode(both, e.Orders...); k != both[0] {
 				t.Errorf("%v is worse than the reprieve's %v", r.Victims, reprieve.Victims)
+			}
+		})
+	}
+}
+
+// The first search uses up the steps. Its victims include unique pods, so another search follows, which has none left.
+func TestSearchesOfOneDecisionShareTheLimit(t *testing.T) {
+	for name, filters := range map[string][]preemption.Filter{"engine": nil, "every node": world.ByPods(nil)} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			state, pods := world.Dense{Nodes: 200, PDBs: 33}.Build()
+			for i, p := range state.Pods {
+				p.Owner, p.Priority, p.Unique = preemption.Owner{Kind: "ReplicaSet", Name: "web"}, 0, i%20 == 0
+			}
+			c, e, pod := fixture.NewCluster(t, state), settings("best+cost"), pods[12]
+			e.Filters, e.Accept = filters, preemption.VictimsPerOwner(func(string, preemption.Owner) int { return 110 })
+			one, all := newMeter(t, 1<<30), newMeter(t, 1<<30)
+			first := decideIn(one, t, e, c, pod)
+			e.SpareLastReplicas = true
+			r := decideIn(all, t, e, c, pod)
+			t.Logf("%d looks at the context for one search, and %d for all", one.looks.Load(), all.looks.Load())
+			if first.Exact || slices.Equal(r.Delete, first.Delete) || 2*all.looks.Load() > 3*one.looks.Load() {
+				t.Errorf("want other victims than %v, for at most half as many looks again", first.Delete)
+			}
+			x, err := e.Examine(t.Context(), c, pod)
+			if err != nil || !slices.Equal(x.Delete, r.Delete) {
+				t.Errorf("Examine does not evict %v; its error is %v", r.Delete, err)
 			}
 		})
 	}
