@@ -105,14 +105,17 @@ func orderingCharts() []chartCase {
 func deletingCharts() []chartCase {
 	web, large := deploy("web", "low", 1).String(), deploy("web", "low", 3).String()
 	daemon := deploy("hookdaemon", "low", 2).as("DaemonSet", "").String()
+	// Helm 3 waits for a Job, but not for a DaemonSet. Without this Job, whose name sorts between the other
+	// hooks, the next pod would race with the DaemonSet's for the node.
+	interval := annotated(deploy("hookinterval", "low", 1).as("Job", "").String(), preInstall)
 	const always = "helm.sh/hook: 'pre-install,pre-upgrade'"
 	proxy := annotated(deploy("proxy", "low", 1).String(), always)
 	usesClass := deploy("web", ownClass, 3)
 	return []chartCase{
 		{name: "a DaemonSet that is deleted", next: []string{annotated(daemon, preInstall+succeeded), large}},
-		{name: "a DaemonSet that stays", next: []string{annotated(daemon, preInstall), large}},
+		{name: "a DaemonSet that stays", next: []string{annotated(daemon, preInstall), interval, large}},
 		{name: "a DaemonSet beside a later hook",
-			next: []string{annotated(daemon, preInstall+first+succeeded), hookJob("low", 3, preInstall), web}},
+			next: []string{annotated(daemon, preInstall+first+succeeded), interval, hookJob("low", 3, preInstall), web}},
 		{name: "a Deployment with a new selector", installed: []string{proxy, web},
 			next: []string{strings.ReplaceAll(proxy, "app: proxy", "app: gateway"), web}},
 		{name: "a class with a new value",
