@@ -105,7 +105,7 @@ func orderingCharts() []chartCase {
 func deletingCharts() []chartCase {
 	web, large := deploy("web", "low", 1).String(), deploy("web", "low", 3).String()
 	daemon := deploy("hookdaemon", "low", 2).as("DaemonSet", "").String()
-	// Helm 3 waits for a Job, but not for a DaemonSet. Without this Job, whose name sorts between the other
+	// Helm waits for a Job, but not for a DaemonSet. Without this Job, whose name sorts between the other
 	// hooks, the next pod would race with the DaemonSet's for the node.
 	interval := annotated(deploy("hookinterval", "low", 1).as("Job", "").String(), preInstall)
 	const always = "helm.sh/hook: 'pre-install,pre-upgrade'"
