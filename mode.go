@@ -11,7 +11,9 @@ type mode uint8
 const (
 	modeKubeScheduler mode = iota
 	modeCustomGroups       // ClusterState.CustomGroups is set.
-	modeTenants            // The cluster has a queue or an elastic group.
+	// The cluster has a queue or an elastic group. Before 1.37 an elastic group counts only with CustomGroups,
+	// because those releases ignore groups.
+	modeTenants
 )
 
 // A modeRule departs from kube-scheduler. Its value is the first mode in which it holds.
@@ -19,7 +21,7 @@ type modeRule mode
 
 const (
 	// Pods run and hold their nominations at their group's priority if that is higher, and a gang takes the place of
-	// nominees at the gang's priority.
+	// nominees at the gang's priority. A group's priority of zero raises no pod.
 	groupsRaisePriority = modeRule(modeCustomGroups)
 	// A preemptor evicts no pod of its own group.
 	ownGroupIsSpared = modeRule(modeCustomGroups)
@@ -36,7 +38,8 @@ const (
 
 	// The rules of [Queue] say who may be evicted, and a search for legal victims replaces the reprieve.
 	quotasChooseVictims = modeRule(modeTenants)
-	// Anybody may wait for a terminating pod, which costs nothing and is no longer part of its atomic group.
+	// Anybody may wait for a terminating pod, which costs nothing and is no longer part of its atomic group. In the
+	// other modes it costs as much as a running pod, except for BestPlacement.
 	waitingIsFree = modeRule(modeTenants)
 	// A group does not lower the priority of a critical pod, as it would in 1.37.
 	criticalPodsKeepPriority = modeRule(modeTenants)
@@ -46,7 +49,7 @@ const (
 	costMayLead = modeRule(modeTenants)
 	// A preemptor that fits clears the nominations that it displaces.
 	fitsClearNominations = modeRule(modeTenants)
-	// RecentVictims does not change the choice between nodes.
+	// RecentVictims does not change the choice between nodes, except among the ties of Sampling.TiesOnly.
 	recentVictimsKeepTheNode = modeRule(modeTenants)
 )
 
