@@ -13,7 +13,9 @@ import (
 //
 // Like kube-scheduler's plugin it does not count terminating pods, nor before 1.38 any pod for an
 // empty selector, and yet subtracts them when a dry run removes them. So a terminating pod can be
-// chosen as a victim although that changes nothing. Only the reprieve has that quirk.
+// chosen as a victim although that changes nothing, and running pods can be evicted in vain with it. Only
+// the reprieve has that quirk, also in the default planner for gangs. [VictimsBest], [BestPlacement],
+// [Evaluator.FitsAfterTermination] and decisions with tenants do not.
 func PodTopologySpread() Filter { return podTopologySpread{} }
 
 type podTopologySpread struct{}

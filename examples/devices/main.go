@@ -1,8 +1,41 @@
 // Devices preempts for a share of a GPU, for whole GPUs of one NUMA node, for a partition and for a gang. In each
 // case the node's sums say that there is room, but no device has any.
 //
-// Copy filter.go and scheduler.go, and put your own allocator in the place of allocator.go. docs/filters.md
-// explains the rules that they follow.
+// Copy filter.go and scheduler.go, and put your own allocator in the place of allocator.go. They keep the devices
+// in Node.Object and Pod.Object. The filter asks the allocator whether a pod would get a device, and changes nothing.
+//
+// # The four rules
+//
+//  1. A nominee holds its device from the decision on. Otherwise the next pod takes it. After Commit, pass
+//     Cluster.Nominate a copy of the pod that records the device. The filter counts the devices of all pods that it
+//     is shown, nominated and terminating ones too. A pod that loses its nomination, as those in ClearNominations
+//     do, gives up its device.
+//  2. Choose the device among the pods that stay. The result names no device, so call the allocator again. Give it
+//     the other nominees, and the node's pods except those in Delete and Terminating. Only if that fails, leave out
+//     the nominees of lower priority.
+//  3. Request the sum as a resource too, such as 700 thousandths of a GPU. That lets Preempt skip nodes. Remove the
+//     request while a pod is nominated. Otherwise the pod and its victim both count, and no pod gets the node's other
+//     GPUs. Do not lower a node's sum while pods still hold its failed GPU.
+//  4. Check the device again when you bind. It may have failed, a victim may still be on it, or a pod of higher
+//     priority may have taken it. So your allocator also has to check a given allocation. If the pod's device is not
+//     free, or it has none, decide again.
+//
+// # Gangs
+//
+// Pass the members without devices. The filter is shown the earlier members, and has to allocate for them first, in
+// order. After CommitGroup, record their devices in the same order.
+//
+// # Restarts
+//
+// After a restart, the API server knows a nominee's node but not its device. Store the device with the nomination if
+// you can. This example chooses again before its first decision, so one of several nominees on a node may lose its
+// place and evict again.
+//
+// # Queues
+//
+// The example has no queues, which would change two rules. In rule 3, a nominee has to keep its request, because that
+// is also its quota. A pod may then evict although a GPU has room. In rule 2, leave out the nominees that give way to
+// the preemptor, whatever their priority. docs/tenants.md says which do.
 package main
 
 import (
