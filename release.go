@@ -66,6 +66,21 @@ const (
 	newestRelease = Release138
 )
 
+// Wherever kube-scheduler leaves the answer to chance, the library defines it, for every release:
+//
+//   - Of tied nodes, the first in the cluster's order is chosen.
+//   - Nodes and PDBs are visited in the cluster's order, and an extender's candidates in the order in which it
+//     returns them.
+//   - A sample of the nodes starts at the offset that the caller gives. Parallel workers drop the same nodes from it
+//     as one worker does.
+//   - Of equal victims, the one with the lower UID is more important, and a missing start time counts as the
+//     latest. Both are the rules of 1.38; earlier releases leave them open.
+//   - A group's pods are ordered by UID. That order can change the violations, and so the node.
+//   - A group whose pods differ in priority has the highest of them.
+//   - The extended resources in a reason are sorted by name.
+//   - If a victim group spans the domains of a topology spread, the spread's minimum is the exact one.
+//   - Of equal nodes, a gang's member takes the one with the most free CPU and memory, and then the first.
+
 // rules are those rules of a minor that differ between minors.
 type rules struct {
 	minor string
