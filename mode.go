@@ -39,13 +39,16 @@ const (
 	// The rules of [Queue] say who may be evicted, and a search for legal victims replaces the reprieve.
 	quotasChooseVictims = modeRule(modeTenants)
 	// Anybody may wait for a terminating pod, which costs nothing and is no longer part of its atomic group. In the
-	// other modes it costs as much as a running pod, except for BestPlacement.
+	// other modes it costs as much as a running pod, except for BestPlacement. In later cycles the outcome is
+	// OutcomeWaiting only if the pod is the victim of a preemption.
 	waitingIsFree = modeRule(modeTenants)
 	// A group does not lower the priority of a critical pod, as it would in 1.37.
 	criticalPodsKeepPriority = modeRule(modeTenants)
 	// Only the running pods that are evicted count against PDBs.
 	violationsAreExact = modeRule(modeTenants)
-	// If LowestCost stands before the priority, it also orders the victims on a node and the plans of a gang.
+	// If LowestCost stands before the priority, it also orders the victims on a node and the plans of a gang. A custom
+	// Compare comes only after that cost, and after the pods' own priorities where a group has raised them to the
+	// same one. So a caller who wants to spare pinned pods has to give them a Pod.Cost.
 	costMayLead = modeRule(modeTenants)
 	// A preemptor that fits clears the nominations that it displaces.
 	fitsClearNominations = modeRule(modeTenants)

@@ -33,6 +33,21 @@ import "fmt"
 // Pods that name no queue are guaranteed nothing, so any queue may reclaim from them. To adopt
 // queues in an existing cluster, put such pods in a queue with ByPriority. System-critical pods, of
 // priority 2,000,000,000 or more, are outside the quotas in any queue.
+//
+// The search has these limits:
+//
+//   - A single pod evicts on other nodes only for quota, or as part of a group that is on its node.
+//   - A composite group that spans queues is never evicted.
+//   - It gives up, with [Result.CutShort], if a claim would take more than about 32 victims in the
+//     preemptor's own queue or its siblings. The number of pods that are simply reclaimed has no limit.
+//   - It may also give up if a custom filter or Accept refuses most sets of victims.
+//   - [Evaluator.Trace] reports the victims on each node, but not how they were found, and nothing for gangs.
+//
+// The second decision of [Evaluator.Contrast] follows the rules of queues too.
+//
+// With [Evaluator.AnyClaim], let Eligible accept every terminating pod that you still expect to go. After
+// a commit, [Cluster.QueueUse] counts the preemptor and no longer its victims. A rule that compares the two
+// queues' use may then refuse those victims, and the preemptor would stop waiting and lose its nomination.
 type Queue struct {
 	Name string
 	// Parent names the queue above this one, "" for a root.
