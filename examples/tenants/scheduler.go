@@ -9,6 +9,16 @@ import (
 
 // This file is the loop of docs/batch-scheduler.md. A copy also needs recipe.go for the settings,
 // job.go for the jobs, state.go for the updates of the cluster, and moves.go for the moves.
+//
+// Three shortcuts keep a cycle quick when many jobs wait:
+//
+//   - Update the costs only before a decision that evicts. Most decisions evict nobody. If one does,
+//     schedule updates the running pods and asks again. Once in a cycle is enough.
+//   - Do not ask again for a job that equals one just refused. The answer holds until the cluster
+//     changes. Equal jobs have the same team, priority, requests and constraints, and no nomination.
+//   - Count nodes for a job that has nobody to evict, and skip the job if Fitting yields too few.
+//     mayPreempt says which jobs these are. Drop this shortcut, which is isHopeless, if you set
+//     AnyClaim or AnyPriority, or have queues with ByPriority.
 
 // A scheduler keeps one cluster up to date, and decides for the pending jobs.
 type scheduler struct {
