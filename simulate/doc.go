@@ -26,6 +26,12 @@
 // sooner than its back-off allows: one second after the first cycle, doubling up
 // to ten.
 //
+// For example, the full nodes n1 and n2 run mid, of priority 50, and low, of priority 10. A pod of
+// priority 100 can run only on n1, so it evicts mid. The replacement of mid then evicts low, and the
+// replacement of low stays pending. [Recreate] says when each kind of owner replaces its pod.
+//
+// A gang's Ready members are bound at once, and its required members get [preemption.Pod.Required].
+//
 // The cluster's queues and elastic groups apply to every decision. With queues, sleeping pods are
 // tried again whenever a queue's use changes. The rules between tenants keep a victim from evicting
 // its preemptor, but not longer cycles: [Report.Cycle] reports those. Re-created members of a gang

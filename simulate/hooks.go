@@ -9,6 +9,10 @@ import (
 
 // Hooks connect a simulation to state that the library does not model, such as quotas,
 // volumes and devices. Each may be nil. They must not modify the cluster or the pods.
+//
+// The Profile of the scheduler module supplies kube-scheduler's volumes, devices and scores for them.
+// If your hooks keep state, use the World for one run only. That state is not compared in the search
+// for a [Cycle].
 type Hooks struct {
 	// Admit sees each pod that arrives from outside the cluster or that a [Workload]
 	// creates. It returns the pod to create, under the same name, or why there is none. A

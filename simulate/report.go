@@ -16,7 +16,7 @@ type End uint8
 const (
 	Cut     End = iota // the horizon, or the time that was asked for, is reached
 	Settled            // nothing is left to happen
-	Repeats            // the state has been there before; see [Report.Cycle]
+	Repeats            // the state has been there before, apart from pod names and the time; see [Report.Cycle]
 )
 
 // String returns "cut", "settled" or "repeats".
