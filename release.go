@@ -227,3 +227,32 @@ func (r Release) String() string {
 	}
 	return r.rules().minor
 }
+
+// Adding a Kubernetes minor
+//
+// These steps add 1.39. The generators and CI find it by themselves. A scenario asks it only with release=1.39,
+// because the format fixes the default releases.
+//
+//  1. In this file, append Release139 to the constants and make it newestRelease. Give it a copy of the rules of 1.38.
+//  2. Add it to golden/case.go and replay/build.go in internal/testkit, and to the list in playground/web/index.html.
+//     Its key, such as v1.39.0, stays when the judge gets a later patch.
+//  3. Run "cp -a conformance/v138 conformance/v139", which keeps the links. In the copy's own files, replace v138,
+//     Release138 and the version in the comments. Set the versions in go.mod, with the k8s.io replace lines of the
+//     release's own go.mod. If it needs a newer Go, give it a toolchain line, and export GOTOOLCHAIN=auto. The linter
+//     treats the copy as new code, so replace deprecated names such as MaxNodeScore.
+//  4. There, run "go mod tidy", adapt judge/release.go until it builds, and run "go test ./judge -run Differential".
+//     Each mismatch is a new rule or a bug. Give a rule a row in the table of [Release], and a scenario whose name
+//     begins with "release-".
+//  5. Record its answers: "go run ./cmd/regenerate -in ../../testdata/golden -out ../../testdata/golden -add".
+//  6. Compare kube/stable/requests.go with upstream's component-helpers, and extend TestResizeFollowsTheRelease and
+//     TestRequestsByRelease.
+//  7. In the root, run "go test ./examples/fivenodes -rewrite", because its output names the newest release. Then
+//     extend the tests that spell out the releases: ExampleRelease_String, the scenario runner's TestErrors,
+//     release_test.go and release_rules_test.go in the suite api, and situation_test.go and TestWrongUsage in
+//     kubectl's package command.
+//  8. Commit, and run ".ci/run default judges". The last release's copies of those tests fail, so list them in
+//     .ci/corrected.
+//  9. Add it to the changelog and to the table in docs/compatibility.md. Among the hits of
+//     "git grep -F 1.38 '*.md' release.go", change those that mean the newest release.
+//
+// scheduler/doc.go has the steps that then move the plugins to it.

@@ -23,7 +23,8 @@ import (
 
 // TestRandomBursts runs the same seeded bursts under the stock scheduler and under this one, with
 // a real disruption controller. In a fifth the scheduler is killed at a deletion, and in another
-// fifth half the deletions fail. It runs when BURSTS is set:
+// fifth half the deletions fail. Victims are not replaced. Under this scheduler, a preemptor may stay
+// pending only if the reprieve finds no victims that keep every PDB. It runs when BURSTS is set:
 //
 //	BURSTS=50 go test ./cmd/kube-scheduler -run TestRandomBursts -v -parallel 3 -timeout 1h
 func TestRandomBursts(t *testing.T) {
