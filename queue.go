@@ -38,7 +38,7 @@ import "fmt"
 //
 //   - A single pod evicts on other nodes only for quota, or as part of a group that is on its node.
 //   - A composite group that spans queues is never evicted.
-//   - It gives up, with [Result.CutShort], if a claim would take more than about 32 victims in the
+//   - It may give up, with [Result.CutShort], if a claim would take more than about 32 victims in the
 //     preemptor's own queue or its siblings. The number of pods that are simply reclaimed has no limit.
 //   - It may also give up if a custom filter or Accept refuses most sets of victims.
 //   - [Evaluator.Trace] reports the victims on each node, but not how they were found, and nothing for gangs.
