@@ -20,12 +20,24 @@ func (d *deliberation) shareEarlierVictims() *revision {
 	if len(clearing) == 0 {
 		return nil
 	}
+	overdue := d.overdueTest()
 	p := d.firstPass.restrictedTo(clearing)
 	p.narrowed = true
 	p.Eligible = func(preemptor *Pod, v *Victim, n *Node) bool {
-		return l.wereEvicted(v.Pods) && (eligible == nil || eligible(preemptor, v, n))
+		return l.wereEvicted(v.Pods) && !slices.ContainsFunc(v.Pods, overdue) && (eligible == nil || eligible(preemptor, v, n))
 	}
 	return &revision{pass: p, accepts: d.isAsGood, reason: "sharing the victims of an earlier decision", breaksTie: true}
+}
+
+// overdueTest returns a test for pods that should have stopped by now, and so may hang for hours. The library reads no
+// clock, but it cannot be earlier than the latest start among the victims of the decision that stands.
+func (d *deliberation) overdueTest() func(*Pod) bool {
+	latest := slices.MaxFunc(d.standing.Pods(), func(a, b *Pod) int { return a.Start.Compare(b.Start) }).Start
+	return func(p *Pod) bool {
+		// isStuck shows copies without this time. If those passed, it would take the pod out of its atomic group.
+		due := d.cluster.Pod(p.Namespace, p.Name).TerminatesAt
+		return !due.IsZero() && due.Before(latest)
+	}
 }
 
 // takeSample tries the best decision in the sample. If the victims violate a PDB, a nominated pod may be waiting for

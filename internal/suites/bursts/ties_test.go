@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
@@ -167,6 +168,64 @@ func TestOnlyAnEquallyCheapEarlierVictimIsShared(t *testing.T) {
 		reported := x.Nodes[slices.Index(state.Nodes, x.Node)].Candidate
 		if x.Victims[0].Pods[0].Name != c.want || !slices.Equal(reported.Victims, x.Victims) || len(x.Candidates) != 3 {
 			t.Errorf("%s: want %s, but got:\n%s", name, c.want, x.Explain())
+		}
+	}
+}
+
+// The best of all nodes is web-3, and the sample has web-0. No SpareStuck is set.
+func TestOverdueVictimIsNotShared(t *testing.T) {
+	noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		due, bestStarted time.Time
+		want             string
+	}{
+		"it was due five hours before": {noon.Add(-5 * time.Hour), noon, "web-0"},
+		"it was due a second before":   {noon.Add(-time.Second), noon, "web-0"},
+		"it is due at that start":      {noon, noon, "web-1"},
+		"it is due later":              {noon.Add(30 * time.Second), noon, "web-1"},
+		"its time is not known":        {time.Time{}, noon, "web-1"},
+		"the best pod has not started": {noon.Add(-5 * time.Hour), time.Time{}, "web-1"},
+	} {
+		state := replicated(4)
+		state.Pods[1].Termination, state.Pods[1].TerminatesAt = preemption.TerminatingByPreemption, c.due
+		state.Pods[3].Start = c.bestStarted
+		wantAmongTies(t, name, state, 1000, c.want)
+	}
+}
+
+// The best of all nodes evicts web-5 and web-6, which started at the seconds 5 and 6.
+func TestLatestStartOfTheBestVictimsShowsWhoIsOverdue(t *testing.T) {
+	state := fullNodes("web-1, web-2", "web-3, web-4", "web-5, web-6")
+	for _, p := range state.Pods[2:4] {
+		p.Termination, p.TerminatesAt = preemption.TerminatingByPreemption, time.Unix(30, 0)
+	}
+	wantAmongTies(t, "both are in time", state, 1200, "web-3", "web-4")
+	state.Pods[2].TerminatesAt = time.Unix(5, 0)
+	wantAmongTies(t, "one is overdue", state, 1200, "web-1", "web-2")
+	wantAmongTies(t, "the other is enough", state, 600, "web-4")
+}
+
+// Only SpareStuck takes a pod out of its atomic group.
+func TestGroupWithAnOverduePodIsNotShared(t *testing.T) {
+	state := fullNodes("web-1, web-2", "job-1, job-2", "web-3, web-4")
+	state.PodGroups = []*preemption.PodGroup{{Name: "job", DisruptionMode: preemption.DisruptAll}}
+	for _, p := range state.Pods[2:4] {
+		p.Group, p.Termination, p.TerminatesAt = "job", preemption.TerminatingByPreemption, time.Unix(30, 0)
+	}
+	state.Pods[2].TerminatesAt = time.Unix(5, 0)
+	wantAmongTies(t, "a group", state, 600, "web-2")
+}
+
+// wantAmongTies checks the victims, terminating or not, with a sample of the first node.
+func wantAmongTies(t *testing.T, what string, state preemption.ClusterState, millicores int64, want ...string) {
+	t.Helper()
+	e := preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1, TiesOnly: true}}
+	for way, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, millicores))
+		check(t, err)
+		got := slices.Concat(r.Delete, r.Terminating)
+		if !slices.EqualFunc(got, want, func(p *preemption.Pod, name string) bool { return p.Name == name }) {
+			t.Errorf("%s: %s chooses %v, want %v", what, way, got, want)
 		}
 	}
 }
