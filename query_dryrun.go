@@ -74,6 +74,7 @@ func (q *query) dryRunSample(ctx context.Context) error {
 		for k := range ahead {
 			r := &x.Nodes[at(k)]
 			if w.full() {
+				q.spent.Add(-int64(r.spent)) // or a later pass would have fewer steps
 				*r = before[k]
 			} else if r.Candidate != nil {
 				w.add(r.Candidate)
@@ -98,6 +99,7 @@ func (q *query) dryRun(i int, budget best.Budget) {
 		trace = r.record(run)
 	}
 	s, err := q.selectOn(q.cluster.slots[i], run, trace, &r.FilterRuns, &budget)
+	r.spent = budget.Spent
 	q.spent.Add(int64(budget.Spent))
 	finish(run)
 	r.inexact = q.Victims == VictimsBest && !s.Exact

@@ -79,3 +79,31 @@ func TestLargeElasticGroupShrinksInsteadOfEnding(t *testing.T) {
 			group.End.Taken(), len(plan.Evictions))
 	}
 }
+
+// A worker keeps its plan from node to node, and so knows the PDBs of the nodes that it happened to get.
+func TestStepsDoNotDependOnThePDBsOfOtherNodes(t *testing.T) {
+	stepsLeft := func(otherPDBs int) int {
+		plan := planOf(t)
+		plan.Respect = true
+		for range otherPDBs {
+			plan.AddPDB(1)
+		}
+		node, nothing := posed{plan: plan}, []int64{0}
+		shortfall := reclaim.NodeShortfall{Missing: 100}
+		for id := range int32(100) {
+			e := &reclaim.Eviction{ID: id, Queue: home, Freed: nothing, Unit: nothing, Lower: true, Cost: score.PlanOfPod(0, 0)}
+			node.all, shortfall.Frees = append(node.all, e), append(shortfall.Frees, 1)
+		}
+		search := reclaim.Search{
+			Plan: plan, Cluster: node, Nearby: node.all, NodeShortfalls: []reclaim.NodeShortfall{shortfall}, Steps: 1000,
+		}
+		search.Run()
+		if !search.Found {
+			t.Fatal("there is no plan")
+		}
+		return search.Steps
+	}
+	if none, one := stepsLeft(0), stepsLeft(1); none != one {
+		t.Errorf("%d steps are left, but %d if the plan knows of a PDB", none, one)
+	}
+}

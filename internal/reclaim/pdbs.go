@@ -29,6 +29,9 @@ func (s *Search) pdbsAllow(list []*Eviction, frees func(*Eviction) int64, missin
 			guarded = append(guarded, e)
 		}
 	}
+	if len(guarded) == 0 { // the steps must not depend on the PDBs that the plan has met on other nodes
+		return true
+	}
 	s.spend(len(list))
 	byAllowed := func(a, b int32) int { return cmp.Compare(s.Plan.allowed[a], s.Plan.allowed[b]) }
 	offers := make([]pdbbound.Offer, len(guarded))
