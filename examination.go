@@ -63,6 +63,7 @@ type NodeReport struct {
 	byEligible   bool // the potential victims are not simply those of lower priority
 	vetoed       bool // by Accept
 	inexact      bool // better victims may exist
+	late         bool // the steps of the decision were used up before the node's turn
 	spent        int  // the steps of the search for the best victims
 }
 

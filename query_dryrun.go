@@ -89,6 +89,7 @@ func (q *query) dryRunSample(ctx context.Context) error {
 func (q *query) dryRun(i int, budget best.Budget) {
 	r := &q.examination.Nodes[i]
 	r.Examined, r.tenants, r.byEligible = true, q.tenants != nil, q.AnyPriority || q.narrowed
+	r.late = budget.Steps < best.NodeSteps
 	run, err := q.begin(i)
 	if err != nil {
 		r.Err = err

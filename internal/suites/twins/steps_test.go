@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
@@ -26,6 +27,43 @@ func TestStepsOfASampleDoNotDependOnParallelism(t *testing.T) {
 	e.Parallelism = 3
 	if three := decideIn(t.Context(), t, e, c, pod); !slices.Equal(one.Delete, three.Delete) {
 		t.Errorf("one worker evicts\n%v\nand three evict\n%v", one.Delete, three.Delete)
+	}
+}
+
+// The steps are used up before the last node, whose first plan evicts two pods and is still the cheapest of all.
+// One pod would do there. Ten nodes before it are late too, and have costlier first plans.
+func TestBestLateNodeAmongQueuesIsFinished(t *testing.T) {
+	t.Parallel()
+	state := preemption.ClusterState{Queues: []*preemption.Queue{{Name: "ads", Guarantee: preemption.Resources{preemption.CPU: 1e6}}}}
+	r := rand.New(rand.NewPCG(3, 0))
+	for range 42 {
+		addFullNode(&state, smallPods(r, 60)...)
+	}
+	large := &preemption.Pod{Requests: milliAndMebi(4000, 4000), Start: time.Unix(1, 0)}
+	addFullNode(&state, large, &preemption.Pod{Requests: milliAndMebi(2000, 2000)}, &preemption.Pod{Requests: milliAndMebi(2000, 2000)})
+	c, pod := fixture.NewCluster(t, state), &preemption.Pod{Name: "urgent", Queue: "ads", Priority: 100, Requests: large.Requests}
+
+	// This veto lets the first plan pass, and no plan that begins with one pod.
+	onlyPairs := func(_ *preemption.Pod, n *preemption.Node, victims []*preemption.Victim) preemption.Status {
+		if n.Name == large.NodeName && len(victims) == 1 {
+			return preemption.Status{Code: preemption.Unschedulable}
+		}
+		return preemption.Status{}
+	}
+	sampled, vetoing := settings("best"), settings("best+pinned")
+	sampled.Sampling, sampled.Parallelism, vetoing.Accept = preemption.DefaultSampling(nil), 3, onlyPairs
+	for name, x := range map[string]struct {
+		evaluator *preemption.Evaluator
+		victims   int
+	}{
+		"FewestPinned":           {settings("best+pinned"), 1},
+		"a sample":               {sampled, 1},
+		"the one pod is refused": {vetoing, 2},
+	} {
+		got := decideIn(t.Context(), t, x.evaluator, c, pod)
+		if got.Exact || got.Node.Name != large.NodeName || len(got.Delete) != x.victims {
+			t.Errorf("%s: %v are evicted, exact: %t; want %d from the last node", name, got.Delete, got.Exact, x.victims)
+		}
 	}
 }
 
