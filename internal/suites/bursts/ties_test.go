@@ -288,3 +288,26 @@ func TestSampledDecisionIsExactAndCountsAllFilterRuns(t *testing.T) {
 		t.Errorf("%s is chosen, exact: %t, after %d filter runs; want another node after %d", x.Node.Name, x.Exact, x.FilterRuns, want)
 	}
 }
+
+// The first search proves web-2 the best, and skips the second node. There a veto cuts the sample's search short.
+func TestTieThatAnInexactSearchBreaksIsNotExact(t *testing.T) {
+	for _, vetoed := range []string{"nobody", "old-2"} {
+		state := fullNodes("web-1, web-2", "old-1, old-2")
+		state.Queues = []*preemption.Queue{{Name: "unused"}}
+		state.Pods[1].Start = time.Unix(100, 0)
+		e := preemption.Evaluator{
+			Victims: preemption.VictimsBest, Sampling: &preemption.Sampling{Min: 1, TiesOnly: true, Offset: func(int) int { return 1 }},
+			Accept: func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) preemption.Status {
+				if victims[0].Pods[0].Name == vetoed {
+					return preemption.Status{Code: preemption.Unschedulable}
+				}
+				return preemption.Status{}
+			},
+		}
+		r, err := e.Preempt(t.Context(), fixture.NewCluster(t, state), urgent(0, 600))
+		check(t, err)
+		if r.Node != state.Nodes[1] || r.Exact != (vetoed == "nobody") {
+			t.Errorf("with a veto for %s, %v is evicted, exact: %t", vetoed, r.Delete, r.Exact)
+		}
+	}
+}

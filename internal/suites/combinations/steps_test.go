@@ -62,9 +62,7 @@ func earningAClaim(nodes int) (state, *preemption.Pod) {
 func TestPDBsAddNoWorkToAStep(t *testing.T) {
 	allocations := func(s state, p *preemption.Pod) float64 {
 		c, e := cluster(t, s), atBest
-		e.Statuses = func(n *preemption.Node) (preemption.Status, bool) {
-			return preemption.Status{Code: preemption.Unresolvable}, n != s.Nodes[0]
-		}
+		e.Statuses = onlyOn(s.Nodes[0])
 		return testing.AllocsPerRun(1, func() {
 			if r, err := e.Preempt(t.Context(), c, p); err != nil || r.Exact || len(r.Delete) == 0 {
 				t.Fatalf("want a search that runs out of steps, but got %v, %v", r, err)
@@ -112,6 +110,35 @@ func TestViolationsAmongQueuesAreThoseOfCountViolations(t *testing.T) {
 	}
 	if violating < 200 {
 		t.Errorf("only %d candidates violate a PDB", violating)
+	}
+}
+
+// No pod of ads may go without violating a PDB, so the search begins with the borrowers on the node. It spends all its
+// steps on ways to earn the claim to them. The reprieve sees that two pods of ads on the node are enough.
+func TestSearchThatIsCutShortIsNoWorseThanTheReprieve(t *testing.T) {
+	s, p := earningAClaim(30)
+	s.Pods = append(s.Pods, pods(3, "near", "ads", "n0", 5, gpus(4))...)
+	s.Nodes[0].Allocatable[gpu] += 12
+	for _, running := range s.Pods {
+		if running.Queue == "ads" {
+			running.Namespace, running.Labels = "apps", map[string]string{"app": "0"}
+		}
+	}
+	s.DisruptionBudgets = list(appPDB(0, 0))
+	e := atBest
+	e.Statuses = onlyOn(s.Nodes[0])
+	r, err := e.Preempt(t.Context(), cluster(t, s), p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Exact || len(r.Delete) != 2 {
+		t.Errorf("%v are evicted, exact: %t; want two pods from a search that was cut short", r.Delete, r.Exact)
+	}
+}
+
+func onlyOn(n *preemption.Node) func(*preemption.Node) (preemption.Status, bool) {
+	return func(other *preemption.Node) (preemption.Status, bool) {
+		return preemption.Status{Code: preemption.Unresolvable}, other != n
 	}
 }
 
