@@ -447,7 +447,8 @@ func (c *Cluster) validatePending(p *Pod) error {
 	}
 	if id := c.pods.find(p.Namespace, p.Name); p.NodeName != "" && id >= 0 {
 		if e := c.pods.at(id); c.home(e) != nil && samePod(e.pod, p) {
-			return fmt.Errorf("preemption: pod %s: it is bound to node %s already: ask about a pending pod, or a copy without a node", p, c.home(e).node.Name)
+			return fmt.Errorf("preemption: pod %s: it is bound to node %s already: "+
+				"ask about a pending pod, or follow the example Resize of Evaluator.Preempt", p, c.home(e).node.Name)
 		}
 	}
 	return nil
