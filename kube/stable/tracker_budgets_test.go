@@ -108,6 +108,21 @@ func (b *burst) preempt(name string) {
 	}
 }
 
+// TiesOnly and SpareStuck need these two times to tell that a victim hangs.
+func TestCommittedVictimGetsItsTimes(t *testing.T) {
+	started, due := metav1.Unix(100, 0), metav1.Unix(200, 0)
+	b := newBurst(t, 1, 1)
+	b.decide("api")
+	b.change(0, func(p *v1.Pod) { p.Status.StartTime, p.DeletionTimestamp = &started, &due })
+	b.deliver(0)
+	b.tracker.Do(func(c *preemption.Cluster) {
+		p := c.Pod("default", "web-0")
+		if p.Termination == preemption.NotTerminating || !p.Start.Equal(started.Time) || !p.TerminatesAt.Equal(due.Time) {
+			t.Errorf("the victim has the termination %v, started at %v, and is due at %v", p.Termination, p.Start, p.TerminatesAt)
+		}
+	})
+}
+
 // However informers and the controller lag, and across restarts, a burst takes what the PDB allows.
 func TestKeepBudgets(t *testing.T) {
 	for seed := range uint64(200) {
