@@ -2,7 +2,10 @@
 // leads from a decision back to the objects.
 //
 // It is package stable with pod groups and the newer fields of pods, for which it needs
-// k8s.io/api 0.37.
+// k8s.io/api 0.37. Package stable takes every pod to be in no group, unless a hook says otherwise.
+// Nor does it see a pod's status.resources and status.allocatedResources, so on 1.36 and later
+// its pod-level requests count as in the spec during a resize. If your version of k8s.io has
+// these fields, read them with [stable.Tracker.SetNewerFields].
 //
 // [Objects.State] converts a whole list or dump. [Pod], [Node], [Namespace],
 // [DisruptionBudget], [PodGroup] and [CompositePodGroup] convert one object. A [Tracker] keeps

@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"log"
+	"slices"
 
 	"example.com/preemption"
 )
@@ -44,4 +45,37 @@ func main() {
 
 	nodes[1].pods = nil
 	try("once it is gone", train)
+
+	burst()
+}
+
+// burst sends three pods to three nodes. Each node runs a replica of a service whose PDB allows one eviction. The first
+// two pods share the room of one victim, and the third stays pending.
+func burst() {
+	labels := map[string]string{"app": "serve"}
+	pdbs := []*preemption.PodDisruptionBudget{{Namespace: "lab", Name: "serve", Allowed: 1, Selector: &preemption.Selector{MatchLabels: labels}}}
+	var nodes []node
+	for _, name := range []string{"a", "b", "c"} {
+		replica := pod("serve-"+name, name, 10, 4)
+		replica.Labels = labels
+		nodes = append(nodes, node{Node: &preemption.Node{Name: name, Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{replica}})
+	}
+	for i := range 3 {
+		urgent := pod(fmt.Sprint("urgent-", i), "", 100, 2)
+		outcome, c, err := preempt(urgent, nodes, pdbs)
+		if err != nil {
+			log.Fatal(err)
+		}
+		if outcome != preemption.OutcomePreempt {
+			fmt.Printf("%s: %s\n", urgent.Name, outcome)
+			continue
+		}
+		charge(pdbs, c.Pods())
+		for _, victim := range c.Pods() {
+			victim.Termination = preemption.TerminatingByPreemption
+		}
+		chosen := &nodes[slices.IndexFunc(nodes, func(n node) bool { return n.Node == c.Node })]
+		urgent.NominatedNode, chosen.nominated = chosen.Name, append(chosen.nominated, urgent)
+		fmt.Printf("%s: %s on %s, victims %v\n", urgent.Name, outcome, c.Node.Name, c.Pods())
+	}
 }

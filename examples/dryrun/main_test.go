@@ -14,6 +14,24 @@ func Example() {
 	// at first: preempt on b, victims [lab/batch]
 	// while the victim terminates: waiting
 	// once it is gone: fits on b, victims []
+	// urgent-0: preempt on a, victims [lab/serve-a]
+	// urgent-1: preempt on a, victims [lab/serve-a]
+	// urgent-2: unhelpful
+}
+
+func TestOnlyNewEvictionsOfCoveredPodsAreCharged(t *testing.T) {
+	labels := map[string]string{"app": "serve"}
+	pdb := &preemption.PodDisruptionBudget{Namespace: "lab", Allowed: 5, Selector: &preemption.Selector{MatchLabels: labels}}
+	covered := &preemption.Pod{Namespace: "lab", Name: "covered", Labels: labels}
+	charge([]*preemption.PodDisruptionBudget{pdb, {Namespace: "lab", Name: "without a selector"}}, []*preemption.Pod{
+		covered, covered,
+		{Namespace: "lab", Name: "unlabelled"},
+		{Namespace: "shop", Name: "elsewhere", Labels: labels},
+		{Namespace: "lab", Name: "leaving", Labels: labels, Termination: preemption.TerminatingOther},
+	})
+	if pdb.Allowed != 4 || len(pdb.Disrupted) != 1 {
+		t.Errorf("the PDB allows %d and lists %v, want one charge", pdb.Allowed, pdb.Disrupted)
+	}
 }
 
 // The selection fails on node a, which looks cheaper but lists its pod twice.

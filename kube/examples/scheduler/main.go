@@ -1,7 +1,18 @@
 // Scheduler is a small Kubernetes scheduler that preempts, with PDBs, gangs and queues. It schedules
-// the pods whose spec.schedulerName is its name. docs/writing-a-scheduler.md walks through it.
+// the pods whose spec.schedulerName is its name, which is example-scheduler by default.
+// docs/writing-a-scheduler.md walks through it, and its Evaluator is in policy.go.
 //
-//	go run ./examples/scheduler -kubeconfig ~/.kube/config
+//	go -C kube run ./examples/scheduler -kubeconfig ~/.kube/config -queues a=8,b=8
+//
+// The flag -queues gives the cpus that each queue is guaranteed. Pods name their queue and their gang by the labels
+// example.com/queue, example.com/gang and example.com/gang-size.
+//
+// It needs to list and watch nodes, pods, namespaces, PDBs and priority classes; to get and delete pods; to patch
+// pods/status; and to create pods/binding and events.k8s.io events.
+//
+// A production scheduler also needs leader election, metrics and a back-off after failed requests. This one makes
+// all evictions of a decision before it looks at the cluster again, so it does not notice a higher pod that arrives
+// between two of them. If your evictions are slow, check before each that the preemptor still fits.
 package main
 
 import (

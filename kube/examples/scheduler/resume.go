@@ -15,7 +15,7 @@ import (
 // It calls decide while the nominations are lifted, with an evaluator for which terminating victims cost
 // nothing. If that decision has pods to delete, they are the rest. The victims so far have made the
 // nominated nodes cheaper, so the rest is elsewhere only if the cluster has changed, for example because a
-// higher pod has taken the room.
+// higher pod has taken the room. Nobody is evicted on the node of a victim that is stuck.
 func (s *scheduler) resume(c *preemption.Cluster, pods, awaited []*preemption.Pod,
 	decide func(*preemption.Evaluator) error) error {
 	e := *s.evaluator
