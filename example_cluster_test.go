@@ -326,7 +326,7 @@ func ExampleCluster_Groups() {
 		fmt.Println(err)
 		return
 	}
-	for _, v := range preemption.Victims(cluster.Node("node-a"), cluster, cluster.Groups()) {
+	for _, v := range cluster.Release().Victims(cluster.Node("node-a"), cluster, cluster.Groups()) {
 		fmt.Println(v, v.Pods)
 	}
 

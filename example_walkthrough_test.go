@@ -60,11 +60,11 @@ func check(err error) {
 func Example_steps() {
 	cluster, web := shop()
 
-	victims := preemption.Victims(cluster.Node("node-a"), cluster, cluster.Groups())
+	victims := cluster.Release().Victims(cluster.Node("node-a"), cluster, cluster.Groups())
 	sort.Slice(victims, func(i, j int) bool { return preemption.MoreImportantVictim(victims[i], victims[j]) })
 	fmt.Println("by importance:", victims)
 
-	violating, rest := preemption.FilterVictimsWithPDBViolation(victims, cluster.DisruptionBudgets())
+	violating, rest := cluster.Release().FilterVictimsWithPDBViolation(victims, cluster.DisruptionBudgets())
 	for _, v := range violating {
 		fmt.Println("evicting", v.Victim, "would violate", v.Budgets)
 	}
@@ -117,6 +117,8 @@ func Example_cycles() {
 	check(err)
 	fmt.Println("cycle 2:", second.Outcome, "for", second.Waiting)
 
+	// api has to leave 2 CPUs of node-a for web, and could get the other 2 only by violating the PDB. With a higher
+	// priority than web it could count on the two terminating pods instead, and web would lose its nomination.
 	other, err := evaluator.Preempt(ctx, cluster, shopPod("api", "api", "", 1000, 2, 0))
 	check(err)
 	fmt.Println("api:", other.Outcome, "on", other.Node.Name, "by evicting", other.Delete)
