@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"math/rand/v2"
 	"time"
 
 	"example.com/preemption"
@@ -47,4 +48,35 @@ func ExampleEvaluator_recentVictims() {
 	// [shop/web-6] latest start
 	// [shop/api-3] sparing ReplicaSet/web in namespace shop, which has recent victims
 	// [shop/api-2] sparing ReplicaSet/web in namespace shop, which has recent victims
+}
+
+// The pods of 500 nodes are equally cheap, so the youngest would be evicted each time. A sample varies the choice.
+func ExampleSampling_tiesOnly() {
+	oneCPU := preemption.Resources{preemption.CPU: 1000}
+	var state preemption.ClusterState
+	for i := range 500 {
+		name := fmt.Sprint(i)
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 110}})
+		state.Pods = append(state.Pods, &preemption.Pod{Name: name, NodeName: name, Requests: oneCPU, Start: time.Unix(int64(1+i), 0)})
+	}
+	cluster, err := preemption.NewCluster(state)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	random := rand.New(rand.NewPCG(1, 2))
+	evaluator := preemption.Evaluator{Eligible: preemption.SpareStuck(time.Unix(1000, 0), 2*time.Minute)}
+	evaluator.Sampling = preemption.DefaultSampling(random.IntN)
+	evaluator.Sampling.TiesOnly = true
+	chosen := make(map[*preemption.Node]bool)
+	for range 10 {
+		decision, err := evaluator.Preempt(context.Background(), cluster, &preemption.Pod{Name: "urgent", Priority: 100, Requests: oneCPU})
+		if err != nil {
+			log.Fatal(err)
+		}
+		chosen[decision.Node] = true
+	}
+	fmt.Println("the choice varies:", len(chosen) > 1)
+
+	// Output: the choice varies: true
 }

@@ -8,9 +8,22 @@ import (
 
 // The cheapest victims may include the last replica of a service. The same search then runs again with fewer
 // eligible pods, and its answer is taken unless it costs too much. This file is the one mechanism behind all such
-// rules, for Preempt, Examine and PreemptGroup. docs/policies.md has the steps in a table.
+// rules, for Preempt, Examine and PreemptGroup. docs/policies.md has an example.
 
 // steps lists the rules in the order in which they are tried. A step returns nil if it does not apply.
+// SpareLastReplicas switches on the first two. TiesOnly switches on the others, for a single pod that can use more
+// nodes than a sample has.
+//
+//  1. If the decision causes an outage, search among spare replicas, and any pod below the worst outage's priority.
+//     Take the answer if it is affordable, and causes no outage of that priority or a higher one.
+//  2. If it evicts unique pods, search among spare replicas that are not unique, and any pod below the priority of
+//     all those victims. Take the answer if it is affordable, and its outages are no worse.
+//  3. If it needs a new victim, search among the victims of earlier decisions that are neither gone nor overdue.
+//     Take the answer if it is equally cheap.
+//  4. If it still needs one, search a sample of nodes, or the nominated node if a PDB is in the way. Take the answer
+//     if it is equally cheap, and does the workloads no more harm.
+//
+// isAffordable, asCheap and harmsNoMore define these terms. For a gang, an answer must also place as many members.
 func (d *deliberation) steps() []func() *revision {
 	return []func() *revision{d.spareLastReplicas, d.spareUniquePods, d.shareEarlierVictims, d.takeSample}
 }

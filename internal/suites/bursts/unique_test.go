@@ -94,3 +94,12 @@ func TestRecentVictimIsNotTheReadyReplicaThatStays(t *testing.T) {
 		wantVictims(t, preemption.Evaluator{SpareLastReplicas: true, RecentVictims: state.Pods[:1]}, state, 1200, "web-1", "web-2")
 	}
 }
+
+// The situations of docs/policies.md. Ray's worker cannot be evicted, but it counts as a replica of the head.
+func TestWhatGoesInsteadOfALastReplica(t *testing.T) {
+	sparing, ray := preemption.Evaluator{SpareLastReplicas: true}, fullNodes("ray-head unique", "ray-worker unique critical", "checkout")
+	wantVictims(t, preemption.Evaluator{}, ray, 1200, "checkout")
+	wantVictims(t, sparing, ray, 1200, "ray-head")
+	wantVictims(t, sparing, fullNodes("web-0 critical", "web-1, web-2", "checkout"), 1200, "web-1", "web-2")
+	wantVictims(t, sparing, fullNodes("web-0 critical", "web-1, web-2, web-3", "checkout"), 1200, "checkout")
+}
