@@ -23,6 +23,16 @@ func (c *Cluster) coveredAt(node int) []*Victim {
 	return c.victims(c.nodes[node], refs)
 }
 
+// covered reports whether the eviction of a victim is charged to any PDB.
+func (c *Cluster) covered(v *Victim) bool {
+	return slices.ContainsFunc(v.Pods, func(p *Pod) bool { return c.coverOf(p) != noCover })
+}
+
+// firstNodeOf returns the lowest index among the nodes of a group's victim.
+func (c *Cluster) firstNodeOf(group *Victim) int {
+	return slices.MinFunc(c.unitOfPod(group.Pods[0]).shares, func(a, b unitShare) int { return a.slot.index - b.slot.index }).slot.index
+}
+
 // victimOf returns the unit that a pod on the node is evicted with.
 func (c *Cluster) victimOf(p *Pod, on *Node) *Victim {
 	if u := c.unitOfPod(p); u != nil {

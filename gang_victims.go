@@ -1,0 +1,100 @@
+package preemption
+
+import (
+	"maps"
+	"slices"
+	"sync"
+)
+
+// This file lists the potential victims for kube-scheduler's method. That method runs once for each domain, so it
+// looks only at the victims that concern a placement, and charges the PDBs of the whole cluster only once.
+//
+// Victims of equal importance keep the order of the nodes on which they are first listed.
+
+// obstacles are the victims that can be in the way of a placement.
+type obstacles struct {
+	victims []*Victim
+	// respected has their PDBs if these have to be kept. The victims are then sorted, the most important first.
+	respected coverage
+}
+
+func (q *gangQuery) obstaclesAt(placement []*Node) obstacles {
+	victims := q.victimsAround(placement)
+	if q.Budgets != BudgetsRespected {
+		return obstacles{victims: victims}
+	}
+	sortByImportance(victims, q.comparison())
+	return obstacles{victims, q.cluster.coverage(victims)}
+}
+
+// victimsAround returns the potential victims that concern a placement.
+func (q *gangQuery) victimsAround(placement []*Node) []*Victim {
+	if !q.bySums() {
+		return q.victims()
+	}
+	c, nearby := q.cluster, make(map[int]bool)
+	for _, n := range placement {
+		if n != nil {
+			nearby[c.indexOf(n)] = true
+		}
+	}
+	for p := range q.related() {
+		nearby[c.byName[p.NodeName].index] = true
+	}
+
+	// A group that a PDB covers, and any group under a custom Compare, is listed on its first node in the cluster.
+	listedEverywhere := func(v *Victim) bool { return len(v.Pods) > 1 && (q.Compare != nil || c.covered(v)) }
+	lists := make(map[int][]*Victim, len(nearby))
+	for node := range nearby {
+		lists[node] = c.victimsAt(node)
+		for _, group := range keep(lists[node], listedEverywhere) {
+			if first := c.firstNodeOf(group); !nearby[first] && lists[first] == nil {
+				lists[first] = keep(c.victimsAt(first), listedEverywhere)
+			}
+		}
+	}
+	return q.concerning(placement, q.gatherOn(slices.Sorted(maps.Keys(lists)), func(node int) []*Victim { return lists[node] }))
+}
+
+// concerning removes the victims that cannot matter to a placement. With the built-in filters, only those on the
+// nodes used and those that constraints refer to are left.
+func (q *gangQuery) concerning(placement []*Node, victims []*Victim) []*Victim {
+	if !q.bySums() {
+		return victims
+	}
+	used := make(map[*Node]bool, len(placement))
+	for _, n := range placement {
+		used[n] = true
+	}
+	return slices.DeleteFunc(victims, func(v *Victim) bool {
+		return !slices.ContainsFunc(v.Nodes, func(n *Node) bool { return used[n] }) && !q.mayAffectOtherNodes(v)
+	})
+}
+
+// victimRanks are what kube-scheduler's method knows of all potential victims. Each is found when first needed.
+type victimRanks struct {
+	charged func() map[*Pod]Violation // see findCharged
+	losses  func() [][]loss           // by node
+}
+
+func (q *gangQuery) newRanks() victimRanks {
+	return victimRanks{sync.OnceValue(q.findCharged), sync.OnceValue(q.findLosses)}
+}
+
+// findCharged returns the violations, under each victim's first pod, if all potential victims of the cluster are
+// charged in the order of importance. kube-scheduler does so wherever the members go.
+func (q *gangQuery) findCharged() map[*Pod]Violation {
+	c := q.cluster
+	list := c.coveredAt
+	if q.Compare != nil && c.budgets.count() > 0 { // its equals keep the order of the pods, not that of the engine's rows
+		list = func(node int) []*Victim { return keep(c.victimsAt(node), c.covered) }
+	}
+	victims := q.gather(list)
+	sortByImportance(victims, q.comparison())
+	violating, _ := c.classify(victims)
+	charged := make(map[*Pod]Violation, len(violating))
+	for _, v := range violating {
+		charged[v.Victim.Pods[0]] = v
+	}
+	return charged
+}
