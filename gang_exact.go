@@ -287,7 +287,8 @@ func (s *gangSearch) best() *gangPlan {
 	// With spent budgets violated more members might be placed. That the search does
 	// not know.
 	p.exact = size == len(s.members) || !s.anySpent() || s.Budgets == BudgetsRespected
-	if size == 0 {
+	if size < len(s.members) && (size < s.gang.minCount() || len(s.members) < len(s.gang.Members)) {
+		s.placeAnywhere(p, size, tops[len(tops)-1]) // this is a refusal, which needs no victims
 		return p
 	}
 
@@ -298,6 +299,16 @@ func (s *gangSearch) best() *gangPlan {
 	s.distribute(p, size, tops[i])
 	p.exact = p.exact && (!s.mixed || s.costOf(p).Waits == 0)
 	return p
+}
+
+// placeAnywhere gives so many members the first places that there are with all pods up to top gone.
+func (s *gangSearch) placeAnywhere(p *gangPlan, size int, top int64) {
+	left := s.members[:size]
+	for i := 0; len(left) > 0; i++ {
+		for range min(s.capacity(&s.nodes[i], top), len(left)) {
+			p.nodes[left[0]], left = s.cluster.nodes[s.nodes[i].index], left[1:]
+		}
+	}
 }
 
 // tops returns the priorities of those that may go, ascending, after one that is
