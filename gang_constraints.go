@@ -25,6 +25,8 @@ type gangShape struct {
 	counted  []bool     // by zone: it counts for the skew
 	// complete says that nothing is ruled out that the filters could allow.
 	complete bool
+	// skippedFloor says that zonesFor has left out a possible floor.
+	skippedFloor bool
 }
 
 func (q *gangQuery) shapeOf(worker *Pod) (gangShape, error) {
@@ -151,11 +153,33 @@ func (s *gangShape) zonesFor(workers int) (choices [][]victimset.Zone) {
 		_, least, _ := s.zonesAt(lowest + i)
 		return least > workers
 	}) - 1
+	s.skippedFloor = s.skippedFloor || to-from > 2
 	for _, floor := range slices.Compact([]int{to, (from + to) / 2, from}) {
 		zones, _, _ := s.zonesAt(floor)
 		choices = append(choices, zones)
 	}
 	return choices
+}
+
+// boundsEveryPlan reports whether every placement that the spread allows is within the bounds of some floor that
+// zonesFor has returned. If the sums are too small for each of these, there is no plan.
+//
+// Proof. Suppose that the shape is complete, so no bound pod counts for the spread and no eviction changes a count.
+// Suppose too that all members are workers, and that the spread counts every node that a worker can go to. Take any
+// placement, and let f be the number of workers in its emptiest zone, or zero if there are fewer zones than
+// MinDomains. Every zone has at least f workers. A zone's last worker passed the filter at a time when the emptiest zone
+// had at most f, so the zone has at most f + MaxSkew. These are the bounds of zonesAt(f). Their sums enclose the number
+// of workers, so f is among the floors from which zonesFor chooses, and it has skipped none. Nominated pods do not
+// matter, because a worker has to pass without them too. Further constraints only rule placements out.
+func (g *gangProblem) boundsEveryPlan() bool {
+	s := &g.shape
+	if s.skew == nil {
+		return true
+	}
+	usableButUncounted := func(node int) bool {
+		return g.numbers.Nodes[g.ofNode[node]].Most > 0 && !s.skew.admits(s.worker, g.query.cluster.nodes[node])
+	}
+	return s.complete && g.others == 0 && !slices.ContainsFunc(g.nodes, usableButUncounted) && !s.skippedFloor
 }
 
 // zonesAt returns the bounds for a floor, and their sums.
