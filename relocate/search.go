@@ -31,6 +31,16 @@ func newSearch(d *draft) *search { return &search{draft: d, patience: patienceFo
 
 // run searches in rounds: without moves, with moves into free room, and with chains of moves.
 func (s *search) run() (*Plan, error) {
+	if !s.exceedsFreeRoom() {
+		s.allRounds()
+	}
+	if s.failed() {
+		return nil, s.err
+	}
+	return s.best, nil
+}
+
+func (s *search) allRounds() {
 	for chain := 0; chain <= longestChain && s.movesLeft() >= chain; chain++ {
 		if chain == 0 || s.job.mayPreempt() {
 			s.round(chain)
@@ -39,10 +49,29 @@ func (s *search) run() (*Plan, error) {
 	if s.best == nil && s.job.mayPreempt() {
 		s.roundWithWholeGroups()
 	}
-	if s.failed() {
-		return nil, s.err
+}
+
+// exceedsFreeRoom reports whether the job's smallest members need more of a resource than all nodes have free. Every
+// moved pod needs a place again, so moves add no room.
+func (s *search) exceedsFreeRoom() bool {
+	for r := range s.resources.names {
+		var wants []int64
+		for _, p := range s.job.members {
+			wants = append(wants, p.want[r])
+		}
+		slices.Sort(wants)
+		var missing int64
+		for _, want := range wants[:s.job.needed()] {
+			missing = min(missing, math.MaxInt64-want) + want
+		}
+		for i := 0; i < len(s.sites) && missing > 0; i++ {
+			missing -= max(s.sites[i].free[r], 0)
+		}
+		if missing > 0 {
+			return true
+		}
 	}
-	return s.best, nil
+	return false
 }
 
 // roundWithWholeGroups treats the elastic groups that have to stay within one domain as atomic. A pod that moves
