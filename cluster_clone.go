@@ -113,6 +113,7 @@ func (c *Cluster) cloneBudgets(from *Cluster) {
 	c.budgets.next = from.budgets.next
 	for key, e := range from.budgets.byName {
 		copied := *e
+		copied.sets = slices.Clone(e.sets)
 		copies[e] = &copied
 		c.budgets.byName[key] = &copied
 	}

@@ -175,21 +175,18 @@ func (e *engine) setBudget(b *budgetEntry) {
 		return
 	}
 
-	// Plain pods, by the nodes on which some pod has a set with the budget.
-	c := e.cluster
-	for i := range c.covers.sets {
-		if set := &c.covers.sets[i]; slices.Contains(set.over, b) {
-			for home := range set.homes.All() {
-				e.table.TouchCovered(c.homes[home].index, int32(i))
+	c, touched := e.cluster, make(map[int32]bool)
+	isUnder := func(set int32) bool { return slices.Contains(c.covers.budgets(set), b) }
+	for _, set := range b.sets {
+		for home := range c.covers.sets[set].homes.All() {
+			node := c.homes[home].index
+			e.table.TouchCovered(node, set)
+			for ref := range e.table.Ranks(node, 0) {
+				if ref < 0 && !touched[ref] && slices.ContainsFunc(e.table.Unit(^ref).Covers, isUnder) {
+					touched[ref] = true
+					e.touch(e.units[^ref])
+				}
 			}
-		}
-	}
-
-	// Units, whose sets are their members'. All there are: those that are one pod, which
-	// only ranks as its group says, have no name to be listed by.
-	for _, u := range e.units {
-		if u != nil && slices.ContainsFunc(e.table.Unit(u.index).Covers, func(set int32) bool { return slices.Contains(c.covers.budgets(set), b) }) {
-			e.touch(u)
 		}
 	}
 }
