@@ -8,19 +8,39 @@ func (c *Cluster) compiled() *engine { return c.engine }
 
 func (c *Cluster) victimsAt(node int) []*Victim { return c.victimsOn(c.slots[node]) }
 
-// coveredAt returns the units on a node that budgets cover.
-func (c *Cluster) coveredAt(node int) []*Victim {
-	table := c.engine.table
-	if !table.Covered(node) {
-		return nil
-	}
-	var refs []int32
-	for _, x := range table.Residents(node, 0) {
-		if x.Cover != noCover || x.Ref < 0 && len(table.Unit(^x.Ref).Covers) > 0 {
-			refs = append(refs, x.Ref)
+// splitCovered divides the units that PDBs cover. A plain pod whose PDBs are all exhausted violates them in any order of
+// charging, and takes no allowed eviction from another pod. Its violation is returned at once, without a Victim. The
+// others are contested, and are listed by node.
+func (c *Cluster) splitCovered() (violations map[*Pod]Violation, contested [][]*Victim) {
+	violationUnder, pods := make([]Violation, len(c.covers.sets)), 0
+	for i, set := range c.covers.sets {
+		if set.over == nil || slices.ContainsFunc(set.over, func(b *budgetEntry) bool { return b.budget.Allowed > 0 }) {
+			continue
 		}
+		violated := set.over
+		if !c.release.rules().chargesEveryBudget {
+			violated = violated[:1]
+		}
+		violationUnder[i], pods = Violation{Pods: 1, Budgets: budgetsOf(violated)}, pods+set.pods
 	}
-	return c.victims(c.nodes[node], refs)
+	table := c.engine.table
+	violations, contested = make(map[*Pod]Violation, pods), make([][]*Victim, len(c.nodes))
+	for node := range c.nodes {
+		if !table.Covered(node) {
+			continue
+		}
+		var refs []int32
+		for _, x := range table.Residents(node, 0) {
+			switch {
+			case x.Ref >= 0 && x.Cover != noCover && violationUnder[x.Cover].Pods > 0:
+				violations[c.pods.at(x.Ref).pod] = violationUnder[x.Cover]
+			case x.Cover != noCover || x.Ref < 0 && len(table.Unit(^x.Ref).Covers) > 0:
+				refs = append(refs, x.Ref)
+			}
+		}
+		contested[node] = c.victims(c.nodes[node], refs)
+	}
+	return violations, contested
 }
 
 // covered reports whether the eviction of a victim is charged to any PDB.

@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -85,16 +86,37 @@ func (q *gangQuery) newRanks() victimRanks {
 // charged in the order of importance. kube-scheduler does so wherever the members go.
 func (q *gangQuery) findCharged() map[*Pod]Violation {
 	c := q.cluster
-	list := c.coveredAt
-	if q.Compare != nil && c.budgets.count() > 0 { // its equals keep the order of the pods, not that of the engine's rows
-		list = func(node int) []*Victim { return keep(c.victimsAt(node), c.covered) }
-	}
-	victims := q.gather(list)
+	charged, contested := c.splitCovered()
+	victims := q.gather(func(node int) []*Victim {
+		if q.Compare == nil || len(contested[node]) < 2 {
+			return contested[node]
+		}
+		// The equals of a custom Compare keep the order of the pods, and not that of the engine's row.
+		return keep(c.victimsAt(node), func(v *Victim) bool {
+			return slices.ContainsFunc(contested[node], func(x *Victim) bool { return x.Pods[0] == v.Pods[0] })
+		})
+	})
 	sortByImportance(victims, q.comparison())
 	violating, _ := c.classify(victims)
-	charged := make(map[*Pod]Violation, len(violating))
 	for _, v := range violating {
 		charged[v.Victim.Pods[0]] = v
 	}
 	return charged
+}
+
+// findViolating is findCharged for the running pods alone, which are all that the searches pay for.
+func (q *gangQuery) findViolating() (map[*Pod]Violation, error) {
+	charged, contested := q.cluster.splitCovered()
+	maps.DeleteFunc(charged, func(p *Pod, _ Violation) bool { return p.Termination != NotTerminating })
+	victims := q.gather(func(node int) []*Victim { return contested[node] })
+	sortByImportance(victims, q.comparison())
+	if q.interrupted {
+		return nil, context.Cause(q.ctx)
+	}
+	violating, _ := q.cluster.classify(withoutTerminating(victims))
+	for _, running := range violating {
+		whole := q.cluster.victimOf(running.Victim.Pods[0], running.Victim.Nodes[0])
+		charged[whole.Pods[0]] = running
+	}
+	return charged, nil
 }
