@@ -181,6 +181,9 @@ func (e *engine) setBudget(b *budgetEntry) {
 		for home := range c.covers.sets[set].homes.All() {
 			node := c.homes[home].index
 			e.table.TouchCovered(node, set)
+			if len(c.unitOf) == 0 {
+				continue
+			}
 			for ref := range e.table.Ranks(node, 0) {
 				if ref < 0 && !touched[ref] && slices.ContainsFunc(e.table.Unit(^ref).Covers, isUnder) {
 					touched[ref] = true

@@ -53,6 +53,18 @@ func (c *Cluster) firstNodeOf(group *Victim) int {
 	return slices.MinFunc(c.unitOfPod(group.Pods[0]).shares, func(a, b unitShare) int { return a.slot.index - b.slot.index }).slot.index
 }
 
+// freeOn returns what the bound pods leave of a node's resource.
+func (c *Cluster) freeOn(n *Node, resource string) int64 {
+	if dim := c.engine.dimension(resource); dim > 0 {
+		return c.engine.table.Free(c.indexOf(n), dim)
+	}
+	free := n.Allocatable[resource]
+	for _, p := range c.PodsOn(n) {
+		free -= p.Requests[resource]
+	}
+	return free
+}
+
 // victimOf returns the unit that a pod on the node is evicted with.
 func (c *Cluster) victimOf(p *Pod, on *Node) *Victim {
 	if u := c.unitOfPod(p); u != nil {
