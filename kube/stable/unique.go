@@ -2,6 +2,7 @@ package stable
 
 import (
 	"strings"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 )
@@ -16,7 +17,7 @@ const (
 // for an unknown kind, because operators and workflow engines tend to give each pod a role of its own.
 func unique(p *v1.Pod) bool {
 	switch safe := p.Annotations[safeToEvict]; {
-	case safe == "false", p.Annotations[doNotDisrupt] == "true":
+	case safe == "false", safe == "on-completion", forbidsDisruption(p.Annotations[doNotDisrupt]):
 		return true
 	case safe == "true":
 		return false
@@ -27,4 +28,14 @@ func unique(p *v1.Pod) bool {
 	default:
 		return !strings.HasSuffix(kind, "Job")
 	}
+}
+
+// forbidsDisruption reads Karpenter's annotation, which may also say for how long after the pod's start it
+// holds. The conversion has no clock, so a duration counts even when it is over.
+func forbidsDisruption(value string) bool {
+	if value == "" { // most pods, for which ParseDuration would allocate an error
+		return false
+	}
+	duration, err := time.ParseDuration(value)
+	return value == "true" || err == nil && duration > 0
 }

@@ -23,7 +23,14 @@ func TestWhichPodsAreUnique(t *testing.T) {
 			want        bool
 		}{
 			{nil, byKind},
-			{map[string]string{safeToEvict: "on-completion", doNotDisrupt: "false"}, byKind},
+			{map[string]string{safeToEvict: "never", doNotDisrupt: "false"}, byKind},
+			{map[string]string{safeToEvict: "on-completion"}, true},
+			{map[string]string{doNotDisrupt: "4h"}, true},
+			{map[string]string{safeToEvict: "true", doNotDisrupt: "1h30m"}, true},
+			{map[string]string{doNotDisrupt: "0s"}, byKind},
+			{map[string]string{doNotDisrupt: "-4h"}, byKind},
+			{map[string]string{doNotDisrupt: "4"}, byKind},
+			{map[string]string{doNotDisrupt: "4d"}, byKind},
 			{map[string]string{safeToEvict: "false"}, true},
 			{map[string]string{doNotDisrupt: "true"}, true},
 			{map[string]string{safeToEvict: "true"}, false},
