@@ -166,7 +166,12 @@ func (a *auditor) guardsPrimary(b *policyv1.PodDisruptionBudget) bool {
 	}
 	primary := a.covered[b][0]
 	owner := metav1.GetControllerOfNoCopy(primary)
-	return owner != nil && workload.HasStandby(primary, a.siblings[controllerKey(primary.Namespace, owner)])
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	if owner == nil || err != nil {
+		return false
+	}
+	selects := func(podLabels map[string]string) bool { return selector.Matches(labels.Set(podLabels)) }
+	return workload.HasStandby(primary, a.siblings[controllerKey(primary.Namespace, owner)], selects)
 }
 
 // coversNothing reports whether a PDB selects neither a pod nor a template.

@@ -105,7 +105,7 @@ func (m *Model) noteSwitchover(blocked simulate.Blocked) {
 	coversAnother := slices.ContainsFunc(s.State.Pods, func(p *preemption.Pod) bool {
 		return p.Namespace == b.Namespace && p.Name != primary.Name && b.Selector.Matches(p.Labels)
 	})
-	if !coversAnother && workload.HasStandby(kube.PodOf(primary), s.Contents.Cluster.Pods) {
+	if !coversAnother && workload.HasStandby(kube.PodOf(primary), s.Contents.Cluster.Pods, b.Selector.Matches) {
 		s.Note("PDB %s covers only %s, whose controller has another ready pod: "+
 			"the drain depends on a switchover by an operator, which is not modelled", b, primary)
 	}
