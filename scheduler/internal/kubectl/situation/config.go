@@ -248,6 +248,20 @@ func (s *Situation) MinRunTime() time.Duration { return s.Config.policy.MinRunTi
 // SparesLastReplicas reports whether the profile sets spareLastReplicas.
 func (s *Situation) SparesLastReplicas() bool { return s.Config.policy.SpareLastReplicas }
 
+// CountsOwnEvictions reports whether every preemptor finds the scheduler's earlier evictions charged to a PDB, however
+// far its status lags. The plugin does that with any arguments, but not in shadow mode and not for pod groups.
+func (s *Situation) CountsOwnEvictions() bool {
+	return s.Plugins.PostFiltersWith(plugin.Name) && !s.Config.args.Shadow && !s.schedulesGroup()
+}
+
+// schedulesGroup reports whether a pending pod, or one of the manifest, belongs to a pod group.
+func (s *Situation) schedulesGroup() bool {
+	pending := func(p *preemption.Pod) bool { return p.NodeName == "" && p.Group != "" }
+	grouped := func(t dump.Template) bool { return t.Pod.Spec.SchedulingGroup != nil }
+	applied := func(w *dump.Workload) bool { return slices.ContainsFunc(w.Templates, grouped) }
+	return slices.ContainsFunc(s.State.Pods, pending) || s.Manifest != nil && slices.ContainsFunc(s.Manifest.Workloads, applied)
+}
+
 // EvaluatorFor returns the evaluator for one cycle of a pod now.
 func (s *Situation) EvaluatorFor(p *preemption.Pod) *preemption.Evaluator {
 	e := s.Evaluator
