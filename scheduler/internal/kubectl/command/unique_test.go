@@ -54,3 +54,24 @@ func TestReplacementOfAReadyPodBeginsUnready(t *testing.T) {
 		t.Errorf("got %#v and %v, want a unique pod that is not ready", created, err)
 	}
 }
+
+// Both replicas of search are ready. Only the pod of web on the first node can be evicted instead.
+func TestPodWithoutAReadyCondition(t *testing.T) {
+	const unready = `status: {phase: Running, conditions: [{type: Ready, status: "False"}]}`
+	const ready = `status: {phase: Running, conditions: [{type: Ready, status: "True"}]}`
+	web := func(node string, priority int, status string) string {
+		return strings.TrimSuffix(podDoc("web-"+node, "Deployment", node, priority, 4, ""), "}\n") + ", " + status + "}\n" + nodeDoc(node)
+	}
+	rest := filledBy("search", "Deployment", "c1") + filledBy("search", "Deployment", "d1") + podDoc("p", "Job", "", 100, 4, "")
+	for _, c := range []struct{ name, first, second, victim string }{
+		{"the only one that serves", "status: {phase: Running}", unready, "search-c1"},
+		{"the only one that serves has no status", "status: {}", unready, "search-c1"},
+		{"a running sibling", ready, "status: {phase: Running}", "web-a1"},
+		{"a sibling that was just bound", ready, "status: {phase: Pending}", "search-c1"},
+	} {
+		cluster := web("a1", 1, c.first) + web("b1", 500, c.second) + rest
+		for _, question := range []string{"explain p", "simulate"} {
+			runCases(t, []commandCase{{c.name, cluster, "", question + withPluginArgs(t, "spareLastReplicas: true"), 0, "^pod/" + c.victim + "\n"}})
+		}
+	}
+}

@@ -88,6 +88,16 @@ func Unready(p *v1.Pod) bool {
 	return slices.ContainsFunc(p.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == v1.PodReady && c.Status != v1.ConditionTrue })
 }
 
+// assumeReady takes a running pod without a Ready condition for ready, as a simulation does. Only a file that
+// was written by hand has such a pod. A real pod lacks the condition only while its phase is still Pending.
+func assumeReady(pods []*preemption.Pod) {
+	for _, p := range pods {
+		if Started(p) && !Unready(kube.PodOf(p)) {
+			p.NotReady = false
+		}
+	}
+}
+
 // Patience is how long a terminating pod may be overdue before it counts as stuck.
 const Patience = time.Minute
 
