@@ -27,7 +27,7 @@ func TestSpareLastReplicasIsReadFromTheConfiguration(t *testing.T) {
 		{"shadow", one, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true, shadow: true"), 0, "^pod/checkout-1\n"},
 		{"a gang", gang, "", "explain p" + on, 0, "^pod/checkout-1\n"},
 		{"no spare replica", checkout + urgent("p", 4), "", "explain p" + on, 0, "^pod/checkout-1\n"},
-		{"the explanation", one, "", "explain p" + text, 0, spared + `.*protected by spareLastReplicas\) +a1\n`},
+		{"the explanation", one, "", "explain p" + text, 0, spared + `.*spareLastReplicas prefers other victims\) +a1\n`},
 		{"a node that is infeasible anyway", one + hopeless, "", "explain p" + text, 0, "even without the pods of lower priority +e1\n"},
 		{"one candidate", oneNode, "", "explain p" + text, 0, "api-2.*" + spared},
 		{"the page", one, "", "explain p" + on + " -o html", 0, spared},
@@ -38,6 +38,33 @@ func TestSpareLastReplicasIsReadFromTheConfiguration(t *testing.T) {
 		{"can-evict", one, "", "can-evict search-b1" + text, 1, "whatever its rank"},
 	})
 	for _, question := range []string{"explain p", "simulate"} {
-		runSilentCases(t, []commandCase{{"nothing to spare", manyFullNodes(3) + urgent("p", 4), "", question + text, 0, "sparing|protected by"}})
+		runSilentCases(t, []commandCase{{"nothing to spare", manyFullNodes(3) + urgent("p", 4), "", question + text, 0, "sparing|protected by|prefers other"}})
 	}
+}
+
+// The last pod of checkout is spared on a1, where neverEvict may also protect the pod of db.
+func TestOnlyJSONCallsSpareLastReplicasAProtection(t *testing.T) {
+	cluster := nodeDoc("a1") + podDoc("checkout-1", "Deployment", "a1", 1, 3, "") + podDoc("db-1", "Deployment", "a1", 2, 1, "") +
+		filledBy("search", "Deployment", "b1") + filledBy("search", "Deployment", "c1") + podDoc("p", "Job", "", 100, 3, "")
+	alone := "explain p" + withPluginArgs(t, "spareLastReplicas: true")
+	both := "explain p" + withPluginArgs(t, "spareLastReplicas: true, neverEvict: {matchLabels: {app: db}}")
+	runCases(t, []commandCase{
+		{"JSON", cluster, "", alone + " -o json", 0, `pods are protected by spareLastReplicas"`},
+		{"JSON with a protection", cluster, "", both + " -o json", 0, `pods are protected by neverEvict app=db and spareLastReplicas"`},
+		{"text with a protection", cluster, "", both + " -o wide", 0, `protected by neverEvict app=db; spareLastReplicas prefers other victims\) +a1\n`},
+	})
+	for _, format := range []string{" -o wide", " -o wide --steps", " -o html"} {
+		runCases(t, []commandCase{{format, cluster, "", alone + format, 0, `spareLastReplicas\s+prefers\s+other\s+victims`}})
+		runSilentCases(t, []commandCase{{format, cluster, "", alone + format, 0, `protected\s+by`}})
+	}
+}
+
+// The worker's priority keeps it from being a victim, but it counts as a replica of the head.
+func TestSparingALastReplicaCanEvictAUniquePod(t *testing.T) {
+	cluster := filledBy("checkout", "Deployment", "a1") + filledBy("ray", "RayCluster", "b1") +
+		nodeDoc("c1") + readyDoc(podDoc("ray-worker", "RayCluster", "c1", 500, 4, "")) + podDoc("p", "Job", "", 100, 4, "")
+	runCases(t, []commandCase{
+		{"by default", cluster, "", "explain p" + withPluginArgs(t, ""), 0, "^pod/checkout-a1\n"},
+		{"with the argument", cluster, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true"), 0, "^pod/ray-b1\n"},
+	})
 }

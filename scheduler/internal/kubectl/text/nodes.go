@@ -14,7 +14,8 @@ func (p *Printer) nodes(w *writer, r *explain.Report) {
 	if p.Steps {
 		w.section("Node by node")
 		for i := range r.Examination.Nodes {
-			p.node(w, &r.Examination.Nodes[i], r.Details)
+			n := &r.Examination.Nodes[i]
+			p.node(w, n, r.DetailForPeople(n.Node.Name))
 		}
 		return
 	}
@@ -47,7 +48,7 @@ func Refusals(r *explain.Report) []Refusal {
 	at := map[string]int{}
 	for i := range r.Examination.Nodes {
 		n := &r.Examination.Nodes[i]
-		reason := whyNot(n, r.Details[n.Node.Name])
+		reason := whyNot(n, r.DetailForPeople(n.Node.Name))
 		if reason == "" || n.Node.Name == r.Explanation.Node {
 			continue
 		}
@@ -78,7 +79,7 @@ func whyNot(n *preemption.NodeReport, detail string) string {
 		return filter // the pod may not preempt
 	case !n.Examined:
 		return filter + "; no eviction helps"
-	case strings.Contains(detail, explain.ProtectedPods):
+	case strings.Contains(detail, explain.ProtectedPods), strings.Contains(detail, explain.SparedPods):
 		return filter
 	case strings.HasPrefix(n.Status.Message(), preemption.ReasonProtectedBy):
 		return n.Status.Message()
@@ -91,8 +92,8 @@ func whyNot(n *preemption.NodeReport, detail string) string {
 }
 
 // node prints what was tried on one node.
-func (p *Printer) node(w *writer, n *preemption.NodeReport, details map[string]string) {
-	switch reason := whyNot(n, details[n.Node.Name]); {
+func (p *Printer) node(w *writer, n *preemption.NodeReport, detail string) {
+	switch reason := whyNot(n, detail); {
 	case n.Candidate != nil:
 		w.printf("  %s: %s; a candidate\n", n.Node.Name, n.Filter.Message())
 	case reason == "":
