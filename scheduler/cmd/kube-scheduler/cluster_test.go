@@ -53,6 +53,8 @@ type cluster struct {
 	kubeconfig string // the schedulers'
 	// onDelete, if set, handles the schedulers' deletions and evictions of pods.
 	onDelete atomic.Pointer[func(w http.ResponseWriter, pod string, forward func(http.ResponseWriter))]
+	// onVersion, if set, answers the schedulers' requests for the API server's version.
+	onVersion atomic.Pointer[func(w http.ResponseWriter)]
 }
 
 func startCluster(t *testing.T) *cluster {
@@ -81,6 +83,10 @@ func startCluster(t *testing.T) *cluster {
 			// Once forward has returned, the API server is done with the request.
 			r = r.WithContext(context.WithoutCancel(r.Context()))
 			(*handle)(w, pod, func(w http.ResponseWriter) { proxy.ServeHTTP(w, r) })
+			return
+		}
+		if handle := c.onVersion.Load(); handle != nil && r.URL.Path == "/version" {
+			(*handle)(w)
 			return
 		}
 		proxy.ServeHTTP(w, r)
@@ -114,6 +120,7 @@ func (c *cluster) empty() {
 	ctx, all := context.Background(), metav1.ListOptions{}
 	now := metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))}
 	c.onDelete.Store(nil)
+	c.onVersion.Store(nil)
 	c.check(c.client.PolicyV1().PodDisruptionBudgets(namespace).DeleteCollection(ctx, now, all))
 	c.check(c.client.CoreV1().Pods(namespace).DeleteCollection(ctx, now, all))
 	c.check(c.client.CoreV1().Nodes().DeleteCollection(ctx, now, all))

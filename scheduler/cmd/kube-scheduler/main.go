@@ -34,6 +34,9 @@ func main() {
 			klog.InfoS("Turned off feature gates that need more than the API server serves", "server", found.Server,
 				"notServed", found.Missing, "gates", found.Disabled, "emulatedVersion", utilfeature.DefaultMutableFeatureGate.EmulationVersion().String())
 		}
+		for _, warning := range found.Warnings {
+			klog.Warning(warning)
+		}
 		return nil
 	}
 	command := app.NewSchedulerCommand(app.WithPlugin(plugin.Name, plugin.New(plugin.Name)), report)

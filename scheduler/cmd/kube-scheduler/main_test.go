@@ -21,7 +21,10 @@ var (
 	web       = map[string]string{"app": "web"}
 )
 
-const protected = "Victims are protected by disruption budget default/web"
+const (
+	protected = "Victims are protected by disruption budget default/web"
+	noResizes = "Nothing preempts for an in-place resize"
+)
 
 // fourOfWeb fills four nodes with the pods of a PDB that allows one disruption.
 func (c *cluster) fourOfWeb() {
@@ -72,7 +75,26 @@ func TestOnControlPlane(t *testing.T) {
 		if c.Version < "v1.37" && !strings.Contains(out, "Turned off feature gates") {
 			t.Error("the log does not say which gates are off")
 		}
+		if c.Version < "v1.38" && strings.Contains(out, noResizes) {
+			t.Error("the log warns of resizes on a release that does not preempt for them")
+		}
 	})
+
+	for warning, answer := range map[string]func(http.ResponseWriter){
+		noResizes:                func(w http.ResponseWriter) { fmt.Fprint(w, `{"gitVersion": "v1.38.0"}`) },
+		"version cannot be read": func(w http.ResponseWriter) { http.Error(w, "injected", http.StatusForbidden) },
+	} {
+		t.Run(warning, func(t *testing.T) {
+			c.in(t).node("n", 1)
+			c.urgent("urgent")
+			c.onVersion.Store(&answer)
+			scheduler := c.start("", sample(t), patient...)
+			c.awaitRunning("urgent", 1)
+			if out := scheduler.Output(); !strings.Contains(out, warning) {
+				t.Errorf("the log lacks the warning:\n%s", out)
+			}
+		})
+	}
 
 	t.Run("deletions fail", func(t *testing.T) {
 		c.in(t).fourOfWeb()

@@ -24,6 +24,8 @@ var (
 	oldestServer = version.MajorMinor(1, 32)
 	// lastWithoutDRA is the newest release whose gate DynamicResourceAllocation is not locked.
 	lastWithoutDRA = version.MajorMinor(1, 34)
+	// firstWithResizes is the first release that leaves all preemption for in-place resizes to the scheduler.
+	firstWithResizes = version.MajorMinor(1, 38)
 )
 
 // A need is what kube-scheduler 1.37 watches, always or if a gate is on.
@@ -52,19 +54,17 @@ type Result struct {
 	Missing, Disabled []string
 	// Emulated is the version that the gates now emulate, or nil if that is unchanged.
 	Emulated *version.Version
+	// Warnings are what the operator should know, although the scheduler can start.
+	Warnings []string
 }
 
 // Run turns off the gates that need more than the API server serves. It fails if the user has
 // turned one of them on, or if the scheduler could not work for another reason. It changes the
 // emulated version only if it has to and mayEmulate is set.
 func Run(ctx context.Context, client kubernetes.Interface, gates featuregate.MutableVersionedFeatureGate, mayEmulate bool) (Result, error) {
-	info, err := client.Discovery().ServerVersion()
-	if err != nil {
-		return Result{}, fmt.Errorf("cannot reach the API server; check the kubeconfig: %w", err)
-	}
-	r := Result{Server: info.GitVersion}
-	if v, err := version.ParseGeneric(info.GitVersion); err == nil && v.Major() > 0 && v.LessThan(oldestServer) {
-		return r, fmt.Errorf("the API server is %s; this scheduler needs %s or later", r.Server, oldestServer)
+	var r Result
+	if err := r.checkVersion(client, gates); err != nil {
+		return r, err
 	}
 	var watched []schema.GroupResource
 	for _, n := range needs {
@@ -92,6 +92,32 @@ func Run(ctx context.Context, client kubernetes.Interface, gates featuregate.Mut
 		r.Missing = append(r.Missing, missing...)
 	}
 	return r, permitted(ctx, client, watched)
+}
+
+// checkVersion fails for an API server that is too old or cannot be reached. If the server only withholds its
+// version, the resources that it serves still tell which gates can stay on.
+func (r *Result) checkVersion(client kubernetes.Interface, gates featuregate.FeatureGate) error {
+	info, err := client.Discovery().ServerVersion()
+	if err != nil {
+		if _, err := client.Discovery().ServerResourcesForGroupVersion("v1"); err != nil {
+			return fmt.Errorf("cannot reach the API server; check the kubeconfig: %w", err)
+		}
+		r.Server = "of an unknown version"
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The API server's version cannot be read, so it was not checked: %v", err))
+		return nil
+	}
+	r.Server = info.GitVersion
+	const resizes = features.InPlacePodVerticalScalingSchedulerPreemption
+	switch v, err := version.ParseGeneric(info.GitVersion); {
+	case err != nil || v.Major() == 0: // a development build
+	case v.LessThan(oldestServer):
+		return fmt.Errorf("the API server is %s; this scheduler needs %s or later", r.Server, oldestServer)
+	case v.AtLeast(firstWithResizes) && !enabled(gates, resizes):
+		r.Warnings = append(r.Warnings, fmt.Sprintf("Nothing preempts for an in-place resize of this scheduler's pods, not even of "+
+			"a critical pod: the API server is %s, whose kubelets leave that to the scheduler, and the feature gate %s is off. "+
+			"Read about its faults in docs/scheduler-operations.md before you turn it on.", r.Server, resizes))
+	}
+	return nil
 }
 
 // enabled asks a copy, because gates warn about a change after they have been read.

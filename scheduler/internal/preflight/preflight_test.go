@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -84,5 +85,49 @@ func TestRun(t *testing.T) {
 				t.Errorf("DRA %t, taint rules %t, emulating %s, turned off %v", dra, rules, gates.EmulationVersion(), r.Disabled)
 			}
 		})
+	}
+}
+
+func TestWarningAboutResizes(t *testing.T) {
+	const gate = "InPlacePodVerticalScalingSchedulerPreemption"
+	for _, c := range []struct {
+		release, gates string
+		warns          bool
+	}{
+		{"v1.38.0", "", true},
+		{"v1.38.0-rc.0", "", true},
+		{"v1.39.2-gke.100", gate + "=false", true},
+		{"v1.38.0", gate + "=true", false},
+		{"v1.37.38", "", false},
+		{"v0.0.0-master", "", false},
+		{"no version", "", false},
+	} {
+		gates := utilfeature.DefaultMutableFeatureGate.DeepCopy()
+		if err := gates.Set(c.gates); err != nil {
+			t.Fatal(err)
+		}
+		r, err := Run(t.Context(), server(c.release, nil, ""), gates, true)
+		if err != nil || len(r.Warnings) > 0 != c.warns || c.warns && !strings.Contains(r.Warnings[0], gate) {
+			t.Errorf("%s with the gates %q: error %v, warnings %q", c.release, c.gates, err, r.Warnings)
+		}
+		if on := gates.Enabled(gate); on != (c.gates == gate+"=true") {
+			t.Errorf("%s with the gates %q: the gate has become %t", c.release, c.gates, on)
+		}
+	}
+}
+
+func TestUnreadableVersionDoesNotStopTheScheduler(t *testing.T) {
+	client := server("v1.34.3", []string{"devicetaintrules"}, "")
+	fail := func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("injected") }
+	client.PrependReactor("get", "version", fail)
+	r, err := Run(t.Context(), client, utilfeature.DefaultMutableFeatureGate.DeepCopy(), true)
+	if err != nil || len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], "injected") || !slices.Contains(r.Disabled, "DRADeviceTaintRules") {
+		t.Errorf("error %v, warnings %q, turned off %v", err, r.Warnings, r.Disabled)
+	}
+
+	client.PrependReactor("get", "resource", fail)
+	_, err = Run(t.Context(), client, utilfeature.DefaultMutableFeatureGate.DeepCopy(), true)
+	if err == nil || !strings.Contains(err.Error(), "cannot reach the API server") {
+		t.Errorf("a server that answers nothing: error %v", err)
 	}
 }
