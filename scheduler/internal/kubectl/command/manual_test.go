@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,7 +17,7 @@ import (
 var prompt = regexp.MustCompile("(?m)^\\$ (.*)\n((?:[^$`\n].*\n|\n)*)")
 
 // The runs that the manual shows are real ones, with the files that it shows by cat and a dump
-// of past preemptions.
+// of past preemptions. A last line "..." stands for the rest of the output.
 func TestManualExample(t *testing.T) {
 	file, err := filepath.Abs(docsFile)
 	if err != nil {
@@ -48,6 +49,11 @@ func TestManualExample(t *testing.T) {
 		screen := bytes.NewBufferString("$ " + line + "\n")
 		args := shellWords(strings.TrimPrefix(line, "kubectl preemption "))
 		codes = append(codes, Run(t.Context(), args, genericiooptions.IOStreams{Out: screen, ErrOut: screen}))
+		if beginning, isCut := bytes.CutSuffix(shown, []byte("...\n")); isCut {
+			lines := slices.Collect(bytes.Lines(screen.Bytes()))
+			lines = lines[:min(bytes.Count(beginning, []byte("\n")), len(lines))]
+			return append(bytes.Join(lines, nil), "...\n"...)
+		}
 		return screen.Bytes()
 	})
 	if diff := cmp.Diff([]int{ExitNo, ExitYes, ExitNo}, codes); diff != "" {

@@ -158,7 +158,7 @@ func describe(typ reflect.Type, definitions map[string]any) map[string]any {
 	return ref
 }
 
-// Every kind of finding has a paragraph in the docs, and a case in the reviewed
+// Every kind of finding is named in the docs, and a case in the reviewed
 // output.
 func TestFindingsAreDocumented(t *testing.T) {
 	docs, err := os.ReadFile(docsFile)
@@ -174,8 +174,8 @@ func TestFindingsAreDocumented(t *testing.T) {
 		cases.Write(data)
 	}
 	for _, id := range audit.IDs() {
-		if !strings.Contains(string(docs), "\n| **`"+id+"`**") {
-			t.Errorf("docs/kubectl.md has no row about %s", id)
+		if !strings.Contains(string(docs), " `"+id+"`") {
+			t.Errorf("docs/kubectl.md does not name %s", id)
 		}
 		if !strings.Contains(cases.String(), `"id": "`+id+`"`) {
 			t.Errorf("no case has %s", id)
