@@ -56,3 +56,29 @@ func TestRecipeForDRADevices(t *testing.T) {
 		})
 	}
 }
+
+// The example of docs/writing-a-scheduler.md: a terminating victim of 8 CPUs makes room for two pods of 4, not three.
+func TestRecipeForABurst(t *testing.T) {
+	node := &preemption.Node{Name: "n"}
+	batch := &preemption.Pod{Name: "batch", Priority: 100, Object: 8}
+	var nominated []*preemption.Pod
+	for i, want := range []bool{true, true, false} {
+		pod, free := &preemption.Pod{Name: fmt.Sprint("urgent-", i), Priority: 1000, Object: 4}, 0
+		add := func(p *preemption.Pod, _ *preemption.Node) error { free -= p.Object.(int); return nil }
+		remove := func(p *preemption.Pod, _ *preemption.Node) error { free += p.Object.(int); return nil }
+		fits := func() (s preemption.Status, err error) {
+			if free < pod.Object.(int) {
+				s.Code = preemption.Unschedulable
+			}
+			return s, nil
+		}
+		s, err := preemption.SelectVictimsOnNode(preemption.NodeCase{
+			Preemptor: pod, Node: node, DryRun: preemption.NewDryRun(add, remove, fits),
+			Nominated: nominated, Victims: []*preemption.Victim{preemption.NewPodVictim(batch, node)},
+		})
+		if err != nil || s.Status.Fits() != want || want && len(s.Victims) != 1 {
+			t.Fatalf("%s: got %+v and %v, want a candidate: %t", pod, s, err, want)
+		}
+		batch.Termination, nominated = preemption.TerminatingByPreemption, append(nominated, pod)
+	}
+}
