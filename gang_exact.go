@@ -44,6 +44,7 @@ type gangSearch struct {
 	buffer   evictable
 	solver   cover.Solver
 	slab     victimSlab
+	pause    func() // see [gangQuery.searchExactly]
 }
 
 // gangNode is what the search keeps for a node.
@@ -391,8 +392,11 @@ func (s *gangSearch) distribute(p *gangPlan, size int, top int64) {
 	sortByImportance(p.victims, s.Compare)
 }
 
-// coverSteps bounds the branching on one node: some milliseconds.
-const coverSteps = 50_000
+// These bound the branching for one share: to some milliseconds, and to far less once the gang's steps are used up.
+const (
+	coverSteps      = 50_000
+	briefCoverSteps = 500
+)
 
 // shares returns, node by node, the shares that could be part of the cheapest
 // distribution.
@@ -494,8 +498,11 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	// Once the context has ended a share is what can be had without a search, and the
 	// plan is no longer exact.
 	n, steps := &s.nodes[node], coverSteps
-	if s.ctx.Err() != nil {
+	switch {
+	case s.ctx.Err() != nil:
 		steps = 0 // what can be had at once from here on
+	case s.steps.usedUp():
+		steps = briefCoverSteps
 	}
 
 	// Largest first, as the solver wants it. Those of equal size stay in the order of
@@ -506,6 +513,7 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	}
 	sort.Stable(g)
 	set := s.solver.Cheapest(g.items, g.missing(s, n, members), steps)
+	s.steps.add(set.Steps, stepsPerBranch)
 	p.exact = p.exact && set.Exact
 	x := &share{node: n, members: members, cost: set.Cost.Plus(g.cost), refs: slices.Clone(g.forced)}
 	for _, i := range set.Chosen {
@@ -530,6 +538,7 @@ func (s *gangSearch) await(x *share, g *evictable, chosen []int, steps int) (exa
 		}
 	}
 	set := s.solver.Cheapest(g.waits, missing, steps)
+	s.steps.add(set.Steps, stepsPerBranch)
 	for _, i := range set.Chosen {
 		x.refs = append(x.refs, g.waitRefs[i])
 	}
@@ -562,6 +571,8 @@ type evictable struct {
 // evictableOn returns the residents of a node that may go and have no priority above
 // top. They are valid until the next call.
 func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
+	s.pause()
+	s.steps.add(len(s.table.Priorities(n.index))-s.firstUpTo(n, top), stepsPerPodRead)
 	g, dims := &s.buffer, len(s.demands)
 	*g = evictable{items: g.items[:0], refs: g.refs[:0], sizes: g.sizes[:0], forced: g.forced[:0], slab: g.slab[:0],
 		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...),

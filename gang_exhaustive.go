@@ -29,8 +29,6 @@ const exhaustiveSteps = 30_000_000
 // permutes one placement.
 const stepsToPrepare = 2_000
 
-var errOutOfSteps = errors.New("the search ran out of steps")
-
 // allPlans is the attempt for a small cluster with tenants.
 func (c *gangChain) allPlans() (finding, error) {
 	return findingOf(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) { return c.exhaustive() }))
@@ -260,7 +258,8 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	q := a.q
 	a.steps--
-	if a.steps < 0 {
+	q.steps.add(1, stepsPerBranch)
+	if a.steps < 0 || q.steps.usedUp() {
 		return false, errOutOfSteps
 	}
 	if err := q.ctx.Err(); err != nil {
@@ -272,6 +271,7 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 		return tests[slices.IndexFunc(tests, ofKind)].passes()
 	}
 	a.steps -= stepsToPrepare
+	q.steps.add(1, stepsPerFilterRun)
 	a.nodes[member] = n
 	test, err := q.startRun(member, a.nodes, a.gone)
 	a.nodes[member] = nil

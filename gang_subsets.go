@@ -35,11 +35,7 @@ func (q *gangQuery) decideForSubsets(refusal *gangPlan, planner Planner) (*GangR
 		if best != nil && len(subset.Members) < len(best.Assignments) {
 			break
 		}
-		ofSubset, err := q.newGangQuery(q.ctx, c, subset)
-		if err != nil {
-			return nil, err
-		}
-		r, err := ofSubset.decide(planner)
+		r, err := q.preemptGroupOnce(q.ctx, c, subset, planner, q.effort)
 		if err != nil {
 			return nil, err
 		}

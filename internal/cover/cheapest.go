@@ -17,6 +17,7 @@ type Set struct {
 	Chosen []int // indices into the items, ascending
 	// Exact: no other set that is enough costs less.
 	Exact bool
+	Steps int // that the search has taken
 }
 
 // A Solver finds cheapest sets. It keeps the memory of a search for the next one.
@@ -49,7 +50,9 @@ func (s *Solver) Cheapest(items []Item, missing []int64, steps int) Set {
 		best.Chosen = all(len(items))
 	}
 	if !best.Exact {
-		return spare(items, missing, best.Chosen)
+		set := spare(items, missing, best.Chosen)
+		set.Steps = best.Steps
+		return set
 	}
 
 	// The starts in question: later than that of the set found, and not later than
@@ -80,7 +83,7 @@ func (s *Solver) Cheapest(items []Item, missing []int64, steps int) Set {
 			}
 		}
 		found, ok := s.search.run(s.late, missing, best.Cost, more, steps)
-		best.Exact = best.Exact && found.Exact
+		best.Exact, best.Steps = best.Exact && found.Exact, best.Steps+found.Steps
 		if !ok {
 			high = mid
 			continue

@@ -37,7 +37,7 @@ func (s *search) run(items []Item, missing []int64, floor, below Cost, steps int
 	}
 
 	s.branch(0, Nothing)
-	return Set{Cost: s.best, Chosen: slices.Clone(s.chosen), Exact: s.steps >= 0}, s.best != below
+	return Set{Cost: s.best, Chosen: slices.Clone(s.chosen), Exact: s.steps >= 0, Steps: steps - s.steps}, s.best != below
 }
 
 // bound returns a sum and a count that no set is below that goes on from this cost

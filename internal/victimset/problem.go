@@ -80,6 +80,8 @@ type Request struct {
 	Quota Quota // nil: it demands nothing
 	// Steps bounds the improvement of each level. A step is a look at one share or node.
 	Steps int
+	// Allowance bounds [Search.Work]. Beyond it, no further level is searched once there is a plan. Zero is no bound.
+	Allowance int64
 	// Any asks for a plan, not for a cheap one.
 	Any bool
 	// Stop is asked every so often. Once it says so, the best plan so far is returned.
