@@ -1,9 +1,6 @@
 package preemption
 
-import (
-	"context"
-	"slices"
-)
+import "slices"
 
 // What does a given placement cost? This is the second step of kube-scheduler's method. All victims that can be in the
 // way are removed, the members that still do not fit are left out, and as many victims as possible are put back.
@@ -30,38 +27,70 @@ func (q *gangQuery) evictFor(nodes []*Node, evict bool) (*gangPlan, error) {
 		if evict {
 			inTheWay = q.obstaclesAt(p.nodes)
 		}
-		placed := p.placed()
-		t, gone, err := q.leaveOutInfeasible(p, inTheWay)
+		t, err := q.trialWithout(p, inTheWay)
 		if err != nil {
 			return p, err
 		}
-		if p.placed() == placed {
-			q.traceRemoved(p, gone)
-			return p, reprieveFor(q, p, t, gone)
+		if t != nil {
+			q.traceRemoved(p, inTheWay.gone)
+			return p, reprieveFor(q, p, t, inTheWay.gone)
 		}
 	}
 	return p, nil
 }
 
-// leaveOutInfeasible leaves out one member in each round, until the others fit with the victims gone or are too few.
-// If they fit, it returns their trial and those victims.
-func (q *gangQuery) leaveOutInfeasible(p *gangPlan, inTheWay obstacles) (trial, []*Victim, error) {
-	for p.canStart() {
-		if q.ctx.Err() != nil {
-			return nil, nil, context.Cause(q.ctx)
+// trialWithout returns the trial of a placement with the victims gone. If members do not fit then, it returns nil, and
+// leaves out one in each round until the others fit or are too few.
+func (q *gangQuery) trialWithout(p *gangPlan, inTheWay obstacles) (trial, error) {
+	if q.bySums() && q.sorted.local {
+		rooms := q.roomsWithout(p.nodes, inTheWay.gone)
+		if status, _ := rooms.fits(); status.Fits() {
+			return rooms, nil
 		}
-		gone, protected := protect(inTheWay.victims, inTheWay.respected)
-		t, status, member, err := q.startTrial(p.nodes, gone)
-		if err != nil || status.Fits() {
-			return t, gone, err
-		}
-		if len(protected) > 0 {
-			status = protectedStatus(protected)
-		}
-		p.refused(member, "node "+p.nodes[member].Name+": "+status.Message(), status)
-		inTheWay.victims = q.concerning(p.nodes, inTheWay.victims)
 	}
-	return nil, nil, nil
+	gone := q.listByNode(inTheWay.gone)
+	runs, status, member, err := q.startRunsFrom(0, p.nodes, gone)
+	if err == nil && status.Fits() {
+		return q.trialOf(p.nodes, runs, inTheWay.gone), nil
+	}
+	for err == nil && !status.Fits() {
+		n := p.nodes[member]
+		q.leaveOut(p, member, status, inTheWay.protected)
+		if !p.canStart() {
+			break
+		}
+
+		// The members before it still fit, unless its node's victims had evictions that PDBs now allow elsewhere.
+		if !slices.Contains(p.nodes, n) && slices.ContainsFunc(gone.on[n], inTheWay.usesAllowance) {
+			before := inTheWay
+			inTheWay = newObstacles(q.concerning(p.nodes, before.victims), before.respected)
+			gone = q.listByNode(inTheWay.gone)
+			if !q.sorted.local || inTheWay.protectsMoreThan(before) {
+				member = 0
+			}
+		}
+		_, status, member, err = q.startRunsFrom(member, p.nodes, gone)
+	}
+	return nil, err
+}
+
+// leaveOut refuses a member that does not fit on its node. If PDBs protect victims, the gang's reason names all of
+// those PDBs, and the member's reason names the ones that matter on its node.
+func (q *gangQuery) leaveOut(p *gangPlan, member int, status Status, protected []Violation) {
+	n, ofGang := p.nodes[member], status
+	if len(protected) > 0 && p.status.Fits() {
+		ofGang = protectedStatus(protected)
+	}
+	var there []Violation
+	for _, v := range protected {
+		if slices.Contains(v.Victim.Nodes, n) || q.mayAffectOtherNodes(v.Victim) {
+			there = append(there, v)
+		}
+	}
+	if len(there) > 0 {
+		status = protectedStatus(there)
+	}
+	p.refused(member, "node "+n.Name+": "+status.Message(), ofGang)
 }
 
 // reprieveFor puts back as many of the victims as the members fit beside.

@@ -17,15 +17,36 @@ type obstacles struct {
 	victims []*Victim
 	// respected has their PDBs if these have to be kept. The victims are then sorted, the most important first.
 	respected coverage
+	gone      []*Victim   // those that may be evicted together
+	protected []Violation // the others
+}
+
+func newObstacles(victims []*Victim, respected coverage) obstacles {
+	gone, protected := protect(victims, respected)
+	return obstacles{victims, respected, gone, protected}
 }
 
 func (q *gangQuery) obstaclesAt(placement []*Node) obstacles {
 	victims := q.victimsAround(placement)
 	if q.Budgets != BudgetsRespected {
-		return obstacles{victims: victims}
+		return newObstacles(victims, nil)
 	}
 	sortByImportance(victims, q.comparison())
-	return obstacles{victims, q.cluster.coverage(victims)}
+	return newObstacles(victims, q.cluster.coverage(victims))
+}
+
+// usesAllowance reports whether evicting a victim is charged to a respected PDB.
+func (o obstacles) usesAllowance(v *Victim) bool {
+	return slices.ContainsFunc(v.Pods, func(p *Pod) bool { return len(o.respected[p]) > 0 })
+}
+
+// protectsMoreThan reports whether a victim is protected that was not before. That takes a group or overlapping PDBs.
+func (o obstacles) protectsMoreThan(before obstacles) bool {
+	was := make(map[*Victim]bool, len(before.protected))
+	for _, v := range before.protected {
+		was[v.Victim] = true
+	}
+	return slices.ContainsFunc(o.protected, func(v Violation) bool { return !was[v.Victim] })
 }
 
 // victimsAround returns the potential victims that concern a placement.
@@ -57,8 +78,8 @@ func (q *gangQuery) victimsAround(placement []*Node) []*Victim {
 	return q.concerning(placement, q.gatherOn(slices.Sorted(maps.Keys(lists)), func(node int) []*Victim { return lists[node] }))
 }
 
-// concerning removes the victims that cannot matter to a placement. With the built-in filters, only those on the
-// nodes used and those that constraints refer to are left.
+// concerning returns the victims that can matter to a placement. With the built-in filters, these are only those on the
+// nodes used, and those that constraints refer to.
 func (q *gangQuery) concerning(placement []*Node, victims []*Victim) []*Victim {
 	if !q.bySums() {
 		return victims
@@ -67,8 +88,8 @@ func (q *gangQuery) concerning(placement []*Node, victims []*Victim) []*Victim {
 	for _, n := range placement {
 		used[n] = true
 	}
-	return slices.DeleteFunc(victims, func(v *Victim) bool {
-		return !slices.ContainsFunc(v.Nodes, func(n *Node) bool { return used[n] }) && !q.mayAffectOtherNodes(v)
+	return keep(victims, func(v *Victim) bool {
+		return slices.ContainsFunc(v.Nodes, func(n *Node) bool { return used[n] }) || q.mayAffectOtherNodes(v)
 	})
 }
 
