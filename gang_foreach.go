@@ -13,14 +13,14 @@ func (c *gangChain) preemptForEach() (finding, error) {
 	p := c.newPlan()
 	var victims []*Victim
 	for i, m := range c.gang.Members {
-		if c.settles() {
+		if c.hasStartingPlan() && c.effort.members.usedUp() {
 			return finding{}, nil
 		}
 		r, err := c.preemptOn(clone, m)
 		if err != nil {
 			return finding{}, err
 		}
-		c.steps.add(r.FilterRuns, stepsPerFilterRun)
+		c.effort.members.add(r.FilterRuns, stepsPerFilterRun)
 		if r.Outcome != OutcomeFits && r.Outcome != OutcomePreempt {
 			p.refused(i, noRoom, unschedulable(noRoom))
 			if err := clone.forget(m); err != nil { // it must not hold room against the others

@@ -41,7 +41,7 @@ func (m *memberStep) findCheapestNode(nodes []int) (err error) {
 	if m.prepared, err = q.sorted.prepareBeside(pod, q.cluster, m.placed); err != nil {
 		return err
 	}
-	if q.steps.usedUp() && len(nodes) > 1 {
+	if q.effort.members.usedUp() && len(nodes) > 1 {
 		return m.findNodeQuickly(nodes)
 	}
 	var later []boundedNode
@@ -90,7 +90,7 @@ type boundedNode struct {
 func (a boundedNode) compare(b boundedNode) int { return a.cost.Compare(b.cost) }
 
 func (m *memberStep) boundOf(node int, bounds *nodeBounds) score.Plan {
-	m.query.steps.add(1+len(m.query.cluster.slots[node].pods), stepsPerPodRead)
+	m.query.effort.members.add(1+len(m.query.cluster.slots[node].pods), stepsPerPodRead)
 	bounds.readNode(node)
 	return bounds.lowerBound(node)
 }
@@ -183,10 +183,19 @@ func (m *memberStep) search(node int) (*nodeSearch, error) {
 		goal = searchGoal{compare: score.Plan.Compare, steps: max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)}
 	}
 	s := q.tenancy().searchNode(test, node, m.prepared, goal)
-	q.steps.add(len(q.tenancy().plan.Evictions)+len(s.Nearby), stepsPerEviction)
-	q.steps.add(1+max(goal.steps-s.Steps, 0), stepsPerTry)
+	q.effort.members.add(m.changesFor(s), stepsPerChange)
+	q.effort.members.add(1+max(goal.steps-s.Steps, 0), stepsPerTry)
 	m.cutShort = m.cutShort || s.CutShort
 	return s, s.Err
+}
+
+// changesFor estimates how often the dry run of a search has been changed. A victim is removed, and put back once.
+func (m *memberStep) changesFor(s *nodeSearch) int {
+	changes := 2 * (len(s.Plan.Evictions) + len(s.Nearby))
+	if !m.query.sorted.apart {
+		changes += m.member
+	}
+	return changes
 }
 
 // testBeside begins a member's fit test on a node, with the placed members added.
