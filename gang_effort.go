@@ -24,8 +24,9 @@ const gangSteps = 100_000_000
 const (
 	stepsPerBranch    = 4   // a branch of internal/cover, or a member tried on a node by the exhaustive search
 	stepsPerSetStep   = 4   // a step of internal/victimset
-	stepsPerPodRead   = 12  // a pod that is read for a node's lower bound
-	stepsPerChange    = 45  // a victim or an earlier member that a member's dry run has to hear of
+	stepsPerLook      = 2   // a look at a pod for a node's lower bound
+	stepsPerItem      = 22  // a potential victim that the bound then sorts
+	stepsPerChange    = 15  // a pod that is added to a dry run, or removed from it
 	stepsPerTry       = 100 // a step of internal/reclaim
 	stepsPerFilterRun = 100 // a dry run that begins from nothing
 )

@@ -90,8 +90,9 @@ type boundedNode struct {
 func (a boundedNode) compare(b boundedNode) int { return a.cost.Compare(b.cost) }
 
 func (m *memberStep) boundOf(node int, bounds *nodeBounds) score.Plan {
-	m.query.effort.members.add(1+len(m.query.cluster.slots[node].pods), stepsPerPodRead)
 	bounds.readNode(node)
+	m.query.effort.members.add(bounds.looks, stepsPerLook)
+	m.query.effort.members.add(len(bounds.items), stepsPerItem)
 	return bounds.lowerBound(node)
 }
 
@@ -182,20 +183,16 @@ func (m *memberStep) search(node int) (*nodeSearch, error) {
 	if m.way.best { // a gang's plan is not exact anyway, so its members share the steps
 		goal = searchGoal{compare: score.Plan.Compare, steps: max(bestPlanSteps/len(q.gang.Members), firstPlanSteps)}
 	}
-	s := q.tenancy().searchNode(test, node, m.prepared, goal)
-	q.effort.members.add(m.changesFor(s), stepsPerChange)
+	t := q.tenancy()
+	t.changes = 0
+	if !q.sorted.apart {
+		t.changes = m.member // about so many members have been added
+	}
+	s := t.searchNode(test, node, m.prepared, goal)
+	q.effort.members.add(t.changes+len(s.Nearby), stepsPerChange)
 	q.effort.members.add(1+max(goal.steps-s.Steps, 0), stepsPerTry)
 	m.cutShort = m.cutShort || s.CutShort
 	return s, s.Err
-}
-
-// changesFor estimates how often the dry run of a search has been changed. A victim is removed, and put back once.
-func (m *memberStep) changesFor(s *nodeSearch) int {
-	changes := 2 * (len(s.Plan.Evictions) + len(s.Nearby))
-	if !m.query.sorted.apart {
-		changes += m.member
-	}
-	return changes
 }
 
 // testBeside begins a member's fit test on a node, with the placed members added.
