@@ -26,18 +26,27 @@ const (
 	smallestTry = 10_000
 )
 
-// patienceFor returns how many steps a round may spend without getting further.
-func patienceFor(d *draft) int {
+// A job may take twelve times the default patience in all. In a small cluster that would be too little for a large job,
+// so it has at least the steps of about a second.
+const (
+	patiencesPerJob = 12
+	smallestJobTry  = 160_000
+)
+
+// effortFor returns how many steps a round may spend without getting further, and how many the whole job has.
+func effortFor(d *draft) (patience, allowance int) {
 	try := 0
 	for _, s := range d.sites {
 		try += tryPerNode + tryPerPod*len(s.pods)
 	}
-	try = max(try, smallestTry)
-	return min(cmp.Or(d.mover.Tries, defaultTries), math.MaxInt/try) * try
+	times := func(tries, try int) int { return min(tries, math.MaxInt/try) * try }
+	patience = times(cmp.Or(d.mover.Tries, defaultTries), max(try, smallestTry))
+	allowance = times(max(d.mover.Tries, defaultTries), patiencesPerJob*max(try, smallestJobTry))
+	return patience, allowance
 }
 
-// reached renews the patience if the round has never placed so many members before. A large job thus gets the
-// work that it needs, and a hopeless one stops soon.
+// reached notes that the round has got further, if it has never placed so many members before. A hopeless round thus
+// stops soon. Nothing renews the job's allowance.
 func (s *search) reached(members int) {
 	if members > s.furthest {
 		s.furthest, s.workThen = members, s.work
@@ -45,7 +54,9 @@ func (s *search) reached(members int) {
 }
 
 // givesUp reports whether the round is over. It is asked only after something has failed.
-func (s *search) givesUp() bool { return s.failed() || s.work-s.workThen > s.patience }
+func (s *search) givesUp() bool {
+	return s.failed() || s.work-s.workThen > s.patience || s.work > s.allowance
+}
 
 // hasLeisure reports whether the round can afford to look for something better than what it has.
 func (s *search) hasLeisure() bool { return s.work-s.workThen < s.patience/2 }

@@ -22,7 +22,8 @@ type Mover struct {
 	// nodes with one value of that label. Otherwise it returns "". Nil keeps no group together.
 	Within func(*preemption.Pod) string
 	// Tries limits how long each round of the search goes on without getting further. One try is a fixed
-	// amount of work for each node and pod of the cluster. Zero means 32.
+	// amount of work for each node and pod of the cluster. Zero means 32. A whole job has the work of a second or a
+	// few, whatever its size, and more than 32 tries raise that in proportion.
 	Tries int
 }
 

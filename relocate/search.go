@@ -18,16 +18,20 @@ type search struct {
 	ranked [longestChain + 1]offers // memory that rank reuses
 	lots   []lot                    // memory that each estimate reuses
 
-	patience int // see patienceFor
-	furthest int // the most members that the round has placed
-	workThen int // the work that had been done by then
+	patience, allowance int // see effortFor
+	furthest            int // the most members that the round has placed
+	workThen            int // the work that had been done by then
 }
 
 // longestChain bounds the chains of moves. At 2, a pod that makes room for a member may displace others, and
 // those have to fit into free room. Longer chains rarely help, and each link multiplies the work.
 const longestChain = 2
 
-func newSearch(d *draft) *search { return &search{draft: d, patience: patienceFor(d)} }
+func newSearch(d *draft) *search {
+	s := &search{draft: d}
+	s.patience, s.allowance = effortFor(d)
+	return s
+}
 
 // run searches in rounds: without moves, with moves into free room, and with chains of moves.
 func (s *search) run() (*Plan, error) {
@@ -99,6 +103,9 @@ func (s *search) movesLeft() int {
 
 // round makes one attempt in each domain, the most promising first, and then further ones until it gives up.
 func (s *search) round(chain int) {
+	if s.work > s.allowance {
+		return
+	}
 	s.furthest, s.workThen = 0, s.work
 	members := s.membersInOrder()
 	open := s.domainsFor(members[:s.job.needed()], s.job.Within, chain)
@@ -123,6 +130,9 @@ func (s *search) attempt(members []*pod, in domain, chain int, tried map[*site]b
 	s.fences, s.offered = make(map[*pod][]fence), nil
 	placed, needed := 0, s.job.needed()
 	for i, p := range members {
+		if s.failed() || placed < needed && s.work > s.allowance {
+			return first
+		}
 		if placed == needed {
 			chain = 0
 		}
@@ -133,7 +143,7 @@ func (s *search) attempt(members []*pod, in domain, chain int, tried map[*site]b
 			continue
 		}
 		hopeless := i < s.job.Required || placed+len(members[i+1:]) < needed
-		if hopeless || placed < needed && s.givesUp() || s.failed() {
+		if hopeless || placed < needed && s.givesUp() {
 			return first
 		}
 	}
