@@ -15,7 +15,13 @@ type gangEffort struct {
 	exact   stepCount // the exact search, and the search through all plans
 	sets    stepCount // the search over sets
 	members stepCount // the attempts that place one member after another
+
+	revising bool // a decision stands, and a further pass tries to spare pods
 }
+
+// endsImproving reports whether placing members one by one has to end if the gang has a plan without it. That is the
+// slowest way to a plan and seldom the best, so it only gets what the search over sets has left.
+func (e *gangEffort) endsImproving() bool { return e.sets+e.members > gangSteps }
 
 // gangSteps is the limit for each kind of search. A step takes about ten nanoseconds.
 const gangSteps = 100_000_000
@@ -23,10 +29,11 @@ const gangSteps = 100_000_000
 // These weights make a step take about the same time whatever the work is.
 const (
 	stepsPerBranch    = 4   // a branch of internal/cover, or a member tried on a node by the exhaustive search
+	stepsPerResident  = 10  // a potential victim that the exact search reads
 	stepsPerSetStep   = 4   // a step of internal/victimset
-	stepsPerLook      = 2   // a look at a pod for a node's lower bound
-	stepsPerItem      = 22  // a potential victim that the bound then sorts
-	stepsPerChange    = 15  // a pod that is added to a dry run, or removed from it
+	stepsPerLook      = 4   // a look at a pod for a node's lower bound
+	stepsPerItem      = 40  // a potential victim that the bound then sorts
+	stepsPerChange    = 20  // a pod that is added to a dry run, or removed from it
 	stepsPerTry       = 100 // a step of internal/reclaim
 	stepsPerFilterRun = 100 // a dry run that begins from nothing
 )

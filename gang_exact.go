@@ -572,7 +572,7 @@ type evictable struct {
 // top. They are valid until the next call.
 func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 	s.pause()
-	s.effort.exact.add(len(s.table.Priorities(n.index))-s.firstUpTo(n, top), stepsPerItem/2) // about half are items
+	s.effort.exact.add(len(s.table.Priorities(n.index))-s.firstUpTo(n, top), stepsPerResident)
 	g, dims := &s.buffer, len(s.demands)
 	*g = evictable{items: g.items[:0], refs: g.refs[:0], sizes: g.sizes[:0], forced: g.forced[:0], slab: g.slab[:0],
 		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...),
