@@ -45,7 +45,8 @@ func (s *stepCount) add(steps, weight int) { *s += stepCount(steps) * stepCount(
 
 func (s *stepCount) usedUp() bool { return *s > gangSteps }
 
-// overdrawn reports whether the quickest way has taken half as many steps again. No further placement is begun then.
+// overdrawn reports whether the quickest way has taken half as many steps again. No further placement is begun then,
+// and a member tries only a few nodes.
 func (s *stepCount) overdrawn() bool { return *s > gangSteps+gangSteps/2 }
 
 var errOutOfSteps = errors.New("the search ran out of steps")

@@ -110,7 +110,7 @@ func (m *memberStep) findNodeQuickly(nodes []int) error {
 	if kind := q.sorted.alike[m.member]; m.queue.kind != kind {
 		*m.queue = nodeQueue{kind: kind}
 	}
-	if err := m.tryQueue(); err != nil || m.node != nil {
+	if err := m.tryQueue(); err != nil || m.node != nil || m.givesUp() {
 		return err
 	}
 	bounds := t.newBounds(q.gang.Members[m.member], q.sorted.resources, q.gang.Members, m.placed)
@@ -123,11 +123,16 @@ func (m *memberStep) findNodeQuickly(nodes []int) error {
 	return m.tryQueue()
 }
 
+// givesUp keeps a member that no node takes from searching them all, which can take seconds beside many victims.
+func (m *memberStep) givesUp() bool {
+	return m.query.effort.members.overdrawn() && m.searched >= 2*nodesToSearch
+}
+
 // tryQueue compares the first feasible node of the queue with the next one. The first is mostly that of the member
 // before, and is dropped once the next is cheaper.
 func (m *memberStep) tryQueue() error {
 	queue := m.queue
-	for len(queue.nodes) > 0 {
+	for len(queue.nodes) > 0 && !m.givesUp() {
 		if err := m.try(queue.nodes[0].node); err != nil {
 			return err
 		}
@@ -136,7 +141,7 @@ func (m *memberStep) tryQueue() error {
 		}
 		queue.nodes = queue.nodes[1:]
 	}
-	if len(queue.nodes) < 2 {
+	if m.node == nil || len(queue.nodes) < 2 {
 		return nil
 	}
 	first := m.node
