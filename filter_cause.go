@@ -1,0 +1,58 @@
+package preemption
+
+import "fmt"
+
+// A Cause says which pod, port or domain made a filter reject a node. The zero value says nothing.
+// Amounts of resources are a [Shortfall] instead.
+type Cause struct {
+	Kind CauseKind
+	// Pod holds the host port, or is the other party of an anti-affinity.
+	Pod  *Pod
+	Port HostPort
+	// TopologyKey is the node label in question, and Domain the node's value of it.
+	TopologyKey, Domain string
+	// Skew is what the domain would have with the preemptor, MaxSkew what is allowed.
+	Skew, MaxSkew int
+}
+
+// A CauseKind says which fields of a [Cause] are set.
+type CauseKind uint8
+
+// The values of [CauseKind].
+const (
+	CauseNone                 CauseKind = iota
+	CauseHostPort                       // Pod holds Port
+	CauseAffinity                       // the domain has no pod that the preemptor's affinity requires
+	CauseAntiAffinity                   // the preemptor's anti-affinity matches Pod, in the domain
+	CauseExistingAntiAffinity           // the anti-affinity of Pod, in the domain, matches the preemptor
+	CauseSkew                           // the domain's Skew would exceed MaxSkew
+	CauseMissingLabel                   // the node lacks TopologyKey
+)
+
+// String describes the cause in a few words, which may change. It is empty for the zero value.
+func (c Cause) String() string {
+	domain := c.TopologyKey + "=" + c.Domain
+	switch c.Kind {
+	case CauseHostPort:
+		return fmt.Sprintf("%s holds host port %d/%s", c.Pod, c.Port.Port, c.Port.protocol())
+	case CauseAffinity:
+		return "no pod in " + domain + " matches the pod's affinity"
+	case CauseAntiAffinity:
+		return fmt.Sprintf("the pod's anti-affinity matches %s in %s", c.Pod, domain)
+	case CauseExistingAntiAffinity:
+		return fmt.Sprintf("the anti-affinity of %s in %s matches the pod", c.Pod, domain)
+	case CauseSkew:
+		return fmt.Sprintf("%s would have a skew of %d, above maxSkew %d", domain, c.Skew, c.MaxSkew)
+	case CauseMissingLabel:
+		return "the node has no label " + c.TopologyKey
+	}
+	return ""
+}
+
+// causeOf returns the cause of the status that the dry run gave last.
+func causeOf(status Status, d DryRun) Cause {
+	if c, ok := d.(CauseReporter); ok && !status.Fits() {
+		return c.Cause()
+	}
+	return Cause{}
+}
