@@ -302,7 +302,7 @@ func (s *gangSearch) best() *gangPlan {
 // placeAnywhere gives so many members the first places that there are with all pods up to top gone.
 func (s *gangSearch) placeAnywhere(p *gangPlan, size int, top int64) {
 	left := s.members[:size]
-	for i := 0; len(left) > 0; i++ {
+	for i := range s.nodes {
 		for range min(s.capacity(&s.nodes[i], top), len(left)) {
 			p.nodes[left[0]], left = s.cluster.nodes[s.nodes[i].index], left[1:]
 		}
