@@ -148,6 +148,7 @@ func (s *Search) tabuSearch(clearings []clearing, books *ledger) bool {
 		}
 		outs, ins := s.swappable(clearings, turn, nothing)
 		sums -= len(clearings) + len(outs)*len(ins)*len(books.over)
+		s.looks += (len(clearings) + len(outs)*len(ins)*len(books.over)) / 16 // a sum is far quicker than a step
 		out, in, least := nothing, nothing, 0.0
 		for _, o := range outs {
 			for _, i := range ins {
