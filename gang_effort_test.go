@@ -1,0 +1,283 @@
+package preemption_test
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/dropped"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
+	"example.com/preemption/internal/testkit/world"
+	"example.com/preemption/preemptiontest"
+)
+
+// denseGang returns a dense cluster, and a gang whose members each take a quarter of a node. The kind is "plain",
+// "anti" or "spread", and refers to the gang's own members.
+func denseGang(t *testing.T, d world.Dense, members int, kind string, costs bool) (*preemption.Cluster, *preemption.Gang) {
+	t.Helper()
+	state, _ := d.Build()
+	for i, n := range state.Nodes {
+		n.Labels["rack"] = fmt.Sprint(i / 40)
+	}
+	for i := 0; i < len(state.Pods) && !costs; i++ {
+		state.Pods[i].Cost = 0
+	}
+	own := &preemption.Selector{MatchLabels: map[string]string{"app": "gang"}}
+	member := preemption.Pod{
+		Namespace: "team1", Priority: 1000, Labels: own.MatchLabels,
+		Requests: preemption.Resources{preemption.CPU: 8000, preemption.Memory: 30 << 30},
+		Constraints: map[string]*preemption.Constraints{
+			"anti":   {PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: "kubernetes.io/hostname", Selector: own}}},
+			"spread": {TopologySpread: []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1, Selector: own}}},
+		}[kind],
+	}
+	if d.Queues {
+		member.Queue = "research"
+		state.Queues = append(state.Queues, &preemption.Queue{Name: "research", Guarantee: preemption.Resources{preemption.CPU: 1 << 30}})
+	}
+	g := &preemption.Gang{Namespace: "team1", Name: "gang", Priority: 1000}
+	for i := range members {
+		m := member
+		m.Name = fmt.Sprint("member-", i)
+		g.Members = append(g.Members, &m)
+	}
+	return fixture.NewCluster(t, state), g
+}
+
+// strictContext fails the test if a search proposes a plan that the last check has to drop.
+func strictContext(t *testing.T) context.Context {
+	return dropped.Watch(t.Context(), func(search, reason string) { t.Errorf("%s made an illegal plan: %s", search, reason) })
+}
+
+// checkRoom adds up the requests on each node after a plan, without the library's help.
+func checkRoom(t *testing.T, c *preemption.Cluster, r *preemption.GangResult) {
+	t.Helper()
+	gone := make(map[*preemption.Pod]bool)
+	for _, p := range r.Delete {
+		gone[p] = true
+	}
+	there := make(map[*preemption.Node][]*preemption.Pod)
+	for _, a := range r.Assignments {
+		if a.Node == nil {
+			t.Fatalf("%s has no node: %s", a.Pod, r.Message())
+		}
+		there[a.Node] = append(there[a.Node], a.Pod)
+	}
+	for n, members := range there {
+		for _, resource := range []string{preemption.CPU, preemption.Memory} {
+			free := n.Allocatable[resource]
+			for _, p := range slices.Concat(members, c.PodsOn(n)) {
+				if !gone[p] {
+					free -= p.Requests[resource]
+				}
+			}
+			if free < 0 {
+				t.Errorf("node %s lacks %d of %s", n.Name, -free, resource)
+			}
+		}
+	}
+}
+
+// onlyZoneOne is a rule that the search over sets cannot see, so members have to be placed one by one.
+var onlyZoneOne = preemption.PodsFilter("OnlyZoneOne", true, func(_ *preemption.Pod, n *preemption.Node, _ []*preemption.Pod) preemption.Status {
+	if n.Labels["zone"] != "1" {
+		return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"node(s) were in another zone"}}
+	}
+	return preemption.Status{}
+})
+
+// Each gang would take more than the limit. It still gets a plan for all its members.
+func TestLargeGangsKeepToTheirSteps(t *testing.T) {
+	for name, k := range map[string]struct {
+		cluster   world.Dense
+		members   int
+		evaluator preemption.Evaluator
+		planner   preemption.Planner
+	}{
+		"the exact search": {world.Dense{Seed: 1, Nodes: 380}, 760, preemption.Evaluator{}, preemption.BestPlacement{}},
+		"member by member": {
+			world.Dense{Seed: 1, Nodes: 600, Queues: true}, 48,
+			preemption.Evaluator{Filters: append(preemption.DefaultFilters(), onlyZoneOne)}, nil,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, g := denseGang(t, k.cluster, k.members, "plain", false)
+			effort := preemption.GangEffortAt(0)
+			r, err := effort.PreemptGroup(strictContext(t), &k.evaluator, c, g, k.planner)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkRoom(t, c, r)
+			exact, sets, members := effort.Steps()
+			if most := max(exact, sets, members); most <= preemption.GangSteps || most > 2*preemption.GangSteps || r.Exact {
+				t.Errorf("the searches took %d, %d and %d steps, and Exact is %t; want one to end soon after %d",
+					exact, sets, members, r.Exact, preemption.GangSteps)
+			}
+		})
+	}
+}
+
+// Without steps the search over sets keeps its first plan, and does not go on to the lower priorities.
+func TestSearchOverSetsEndsAtItsFirstPlan(t *testing.T) {
+	c, g := denseGang(t, world.Dense{Seed: 1, Nodes: 100, Queues: true}, 8, "plain", true)
+	e := &preemption.Evaluator{Orders: slices.Insert(preemption.DefaultOrders(), 1, preemption.LowestCost)}
+	stepsFrom := func(taken int64) int64 {
+		effort := preemption.GangEffortAt(taken)
+		r, err := effort.PreemptGroup(strictContext(t), e, c, g, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkRoom(t, c, r)
+		_, sets, _ := effort.Steps()
+		return sets - taken
+	}
+	if all, few := stepsFrom(0), stepsFrom(preemption.GangSteps+1); few >= all {
+		t.Errorf("it took %d steps beyond the limit, and %d within it", few, all)
+	}
+}
+
+// The steps run out at once, or at any point of a small decision.
+func TestPlansThatAreCutShort(t *testing.T) {
+	plans := 0
+	for seed := range uint64(size.Of(1500, 20000)) {
+		w := world.New(world.Seeded(seed, 41))
+		state, g := w.SmallState(), w.Gang()
+		if w.OneIn(2) {
+			state.Queues = []*preemption.Queue{{Name: "other", Guarantee: preemption.Resources{preemption.CPU: 1}}}
+		}
+		c, err := preemption.NewCluster(state)
+		if err != nil {
+			continue
+		}
+		e := fixture.GangEvaluator(w)
+		e.Budgets = world.Pick(w, preemption.BudgetsExact, preemption.BudgetsRespected)
+		taken := preemption.GangSteps + world.Pick[int64](w, 1, 1, -300, -3000, -30000, preemption.GangSteps)
+		decide := func(taken int64, planner preemption.Planner) (*preemption.GangResult, error) {
+			return preemption.GangEffortAt(taken).PreemptGroup(strictContext(t), e, c, g, planner)
+		}
+		whole, err := decide(0, preemption.BestPlacement{})
+		if err != nil {
+			continue
+		}
+		best, err := decide(taken, preemption.BestPlacement{})
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		byDefault, err := decide(taken, nil)
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		if err := preemptiontest.CheckGang(c, best, preemptiontest.Settings{Evaluator: *e}); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+		if placedBy(best) < placedBy(byDefault) {
+			t.Errorf("seed %d: BestPlacement places %d members, and the default planner %d", seed, placedBy(best), placedBy(byDefault))
+		}
+		if placedBy(best) == 0 && placedBy(whole) > 0 && !best.CutShort {
+			t.Errorf("seed %d: the refusal %q is not CutShort, although there is a plan", seed, best.Reason)
+		}
+		plans += min(len(best.Victims), 1)
+	}
+	if plans < 100 {
+		t.Errorf("only %d plans evict, want more", plans)
+	}
+}
+
+func placedBy(r *preemption.GangResult) int {
+	return len(slices.DeleteFunc(slices.Clone(r.Assignments), func(a preemption.Assignment) bool { return a.Node == nil }))
+}
+
+// An expiringContext ends at the look with a certain number, and calls atEnd then.
+type expiringContext struct {
+	context.Context
+	looks, last int
+	atEnd       func()
+}
+
+func (c *expiringContext) Err() error {
+	c.looks++
+	if c.looks == c.last {
+		c.atEnd()
+	}
+	return c.Context.Err()
+}
+
+func allocations() int64 {
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.Mallocs)
+}
+
+// A decision is cancelled at several points. The work after that is counted in allocations, which dry runs
+// make, and in further looks at the context, which the searches make. Only confirming a plan may take any to speak of.
+func TestWorkAfterCancellation(t *testing.T) {
+	spareStuck := preemption.SpareStuck(world.DenseNow, 2*time.Minute)
+	for name, k := range map[string]struct {
+		cluster   world.Dense
+		members   int
+		kind      string
+		within    string
+		evaluator preemption.Evaluator
+		planner   preemption.Planner
+	}{
+		"members that PDBs leave out": {world.Dense{PDBs: 90}, 96, "plain", "", preemption.Evaluator{Budgets: preemption.BudgetsRespected}, nil},
+		"racks":                       {world.Dense{PDBs: 30}, 96, "plain", "rack", preemption.Evaluator{}, nil},
+		"the exact search":            {world.Dense{}, 96, "plain", "", preemption.Evaluator{Eligible: spareStuck}, preemption.BestPlacement{}},
+		"a spread":                    {world.Dense{PDBs: 30}, 96, "spread", "", preemption.Evaluator{}, preemption.BestPlacement{}},
+		"anti-affinity among queues":  {world.Dense{Queues: true}, 32, "anti", "", preemption.Evaluator{Eligible: spareStuck}, nil},
+		"a custom filter": {
+			world.Dense{Queues: true}, 8, "plain", "", preemption.Evaluator{Filters: append(preemption.DefaultFilters(), onlyZoneOne)}, nil,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k.cluster.Seed, k.cluster.Nodes = 2, 80
+			c, g := denseGang(t, k.cluster, k.members, k.kind, false)
+			g.Within, g.MinCount = k.within, k.members/4
+			decide := func(last int) (looks int, allocated int64) {
+				parent, cancel := context.WithCancel(t.Context())
+				defer cancel()
+				ctx := &expiringContext{Context: parent, last: last, atEnd: func() {
+					cancel()
+					allocated = allocations()
+				}}
+				if _, err := k.evaluator.PreemptGroup(ctx, c, g, k.planner); err != nil && parent.Err() == nil {
+					t.Fatal(err)
+				}
+				return ctx.looks - last, allocations() - allocated
+			}
+			all, _ := decide(0)
+			for percent := 1; percent < 100; percent += size.Of(24, 7) {
+				looks, allocated := decide(1 + all*percent/100)
+				if pods := len(c.State().Pods); looks > 2*pods || allocated > 2*int64(pods) {
+					t.Errorf("cancelled at %d%%, it looked %d more times and allocated %d times; want at most twice for each of %d pods",
+						percent, looks, allocated, pods)
+				}
+			}
+		})
+	}
+}
+
+// The exact search has no plan of its own once Eligible may no longer be asked.
+func TestCancelledBestPlacementHasAPlan(t *testing.T) {
+	c, g := denseGang(t, world.Dense{Seed: 1, Nodes: 300}, 512, "plain", false)
+	g.Members[0].Requests = preemption.Resources{preemption.CPU: 1000} // a launcher
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	effort := preemption.GangEffortAt(0)
+	e := &preemption.Evaluator{Eligible: func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+		if exact, _, _ := effort.Steps(); exact > preemption.GangSteps/10 {
+			cancel()
+		}
+		return true
+	}}
+	r, err := effort.PreemptGroup(ctx, e, c, g, preemption.BestPlacement{})
+	if err != nil || ctx.Err() == nil || r.Exact {
+		t.Fatalf("the error is %v and the context's is %v, want an inexact plan after the cancellation", err, ctx.Err())
+	}
+	checkRoom(t, c, r)
+}
