@@ -49,7 +49,8 @@ func (q *gangQuery) refuse(r *GangResult, p *gangPlan) {
 	q.nameFilters(r, p)
 }
 
-// nameFilters adds to a refusal what the filters say about the first unplaced member of each kind. Unless the gang's own
+// nameFilters adds to a refusal what the filters say about the first unplaced member of each kind. The members that
+// have a place count as running, so their own ports can rule out a node. Unless the gang's own
 // reason is in kube-scheduler's words, it gets the text of the kind that lacks room and loses the most nodes.
 func (q *gangQuery) nameFilters(r *GangResult, p *gangPlan) {
 	if p.status.Filter != "" {
