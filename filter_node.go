@@ -5,6 +5,24 @@ import (
 	"strconv"
 )
 
+// To add a built-in filter, follow these steps. Suppose that a new field Pod.OS is to keep a pod on the nodes of that
+// system.
+//
+//  1. Add the field, and write the filter with nodeRule. A filter that reads other pods is more work: search for
+//     isTopologyFilter and follow filter_spread.go.
+//  2. Add the filter to DefaultFilters, its comment and the output of its example. Keep kube-scheduler's order; a
+//     rule that it lacks goes after NodeSelector.
+//  3. Run go test ./internal/suites/api -run TestEveryPodFieldIsConsidered. It names the four functions that list a
+//     pod's fields by hand, and says which need yours. OS belongs in alike and sameConstraints, and in the test's
+//     leftOut for interchangeable and Pod.Clone.
+//  4. Convert the field in kube/stable/pod.go. kubectl keeps only the filters that a profile of kube-scheduler names,
+//     so add any other in scheduler/profile.go.
+//  5. In internal/testkit, let world and draw generate the field and the nodes' label, and define the rule in naive.
+//     New draws shift all seeded cases, so a test that says "want more" needs more cases. If kube-scheduler has the
+//     filter, also give the field to its judges: git grep Tolerations internal/testkit conformance shows where.
+//  6. Describe it in docs/filters.md and the changelog. List ExampleDefaultFilters in .ci/corrected, and run .ci/run
+//     default library.
+
 // Filters that look at the node alone: no eviction changes their answer. The exception in this file
 // is NodePorts, since an eviction can free a port.
 
