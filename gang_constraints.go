@@ -182,6 +182,14 @@ func (g *gangProblem) boundsEveryPlan() bool {
 	return s.complete && g.others == 0 && !slices.ContainsFunc(g.nodes, usableButUncounted) && !s.skippedFloor
 }
 
+// spreadReason names the spread in a refusal that counting has proved. It is empty without a spread.
+func (s *gangShape) spreadReason() string {
+	if s.skew == nil {
+		return ""
+	}
+	return "too few members find room within their topology spread over " + s.skew.constraint.TopologyKey
+}
+
 // zonesAt returns the bounds for a floor, and their sums.
 func (s *gangShape) zonesAt(floor int) (zones []victimset.Zone, least, most int) {
 	zones = make([]victimset.Zone, 1+len(s.counted))

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -323,4 +324,33 @@ func (b spreadSearch) fits(m *preemption.Pod, node int, further nodeLoad) bool {
 		}
 	}
 	return !lacksKey(n)
+}
+
+// Zone a has room for three members and zone b for none, so the spread allows only one.
+func TestProvedRefusalNamesTheSpread(t *testing.T) {
+	node := func(zone string, gpus int64) *preemption.Node {
+		return &preemption.Node{Name: zone, Labels: map[string]string{"zone": zone}, Allocatable: preemption.Resources{"gpu": gpus, preemption.PodCount: 110}}
+	}
+	c, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes: []*preemption.Node{node("a", 3), node("b", 0)},
+		Pods:  []*preemption.Pod{{Name: "victim", NodeName: "a", Requests: preemption.Resources{"gpu": 3}}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	labels := map[string]string{"app": "job"}
+	spread := []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1, Selector: &preemption.Selector{MatchLabels: labels}}}
+	g := &preemption.Gang{Priority: 1}
+	for _, name := range []string{"first", "second"} {
+		g.Members = append(g.Members, &preemption.Pod{
+			Name: name, Priority: 1, Labels: labels, Requests: preemption.Resources{"gpu": 1}, Constraints: &preemption.Constraints{TopologySpread: spread},
+		})
+	}
+	r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), c, g, preemption.BestPlacement{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Outcome != preemption.OutcomeUnhelpful || !r.Exact || !strings.Contains(r.Reason, "topology spread over zone") {
+		t.Errorf("the result is %v with Exact %t and the reason %q, want an exact refusal that names the spread", r.Outcome, r.Exact, r.Reason)
+	}
 }
