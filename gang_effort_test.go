@@ -2,6 +2,7 @@ package preemption_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -138,6 +139,69 @@ func TestSearchOverSetsEndsAtItsFirstPlan(t *testing.T) {
 	}
 	if all, few := stepsFrom(0), stepsFrom(preemption.GangSteps+1); few >= all {
 		t.Errorf("it took %d steps beyond the limit, and %d within it", few, all)
+	}
+}
+
+// kube-scheduler's method has a plan under the filter, so placing members one by one could only improve on it.
+func TestDispensableSearchEndsWithTheSteps(t *testing.T) {
+	c, g := denseGang(t, world.Dense{Seed: 1, Nodes: 30}, 4, "plain", false)
+	e := &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), onlyZoneOne)}
+	stepsFrom := func(taken int64) int64 {
+		effort := preemption.GangEffortAt(taken)
+		r, err := effort.PreemptGroup(strictContext(t), e, c, g, preemption.BestPlacement{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkRoom(t, c, r)
+		_, _, members := effort.Steps()
+		return members - taken
+	}
+	if all, none := stepsFrom(0), stepsFrom(preemption.GangSteps+1); all == 0 || none != 0 {
+		t.Errorf("it took %d steps within the limit and %d beyond it, want some and none", all, none)
+	}
+}
+
+func TestExactSearchIsBriefWithoutSteps(t *testing.T) {
+	c, g := denseGang(t, world.Dense{Seed: 1, Nodes: 20}, 32, "plain", false)
+	stepsFrom := func(taken int64) int64 {
+		effort := preemption.GangEffortAt(taken)
+		r, err := effort.PreemptGroup(strictContext(t), new(preemption.Evaluator), c, g, preemption.BestPlacement{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkRoom(t, c, r)
+		exact, _, _ := effort.Steps()
+		return exact - taken
+	}
+	if all, few := stepsFrom(0), stepsFrom(preemption.GangSteps+1); few > all/10 {
+		t.Errorf("it took %d steps beyond the limit, and %d within it", few, all)
+	}
+}
+
+// A placer puts all members on a node that takes none, so each round leaves out one. The context ends in the third.
+func TestRoundsEndWithTheContext(t *testing.T) {
+	c, g := denseGang(t, world.Dense{Seed: 1, Nodes: 3}, 100, "plain", false)
+	g.MinCount = 1
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	tests := 0
+	refusing := preemption.NodeFilter("Refusing", func(*preemption.Pod, *preemption.Node) preemption.Status {
+		return preemption.Status{Code: preemption.Unresolvable}
+	})
+	counting := preemption.FilterFunc(func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
+		tests++
+		if tests == 3 {
+			cancel()
+		}
+		return preemption.Status{}
+	})
+	onFirst := func(context.Context, preemption.View, *preemption.Gang) ([]*preemption.Node, error) {
+		return slices.Repeat(c.Nodes()[:1], len(g.Members)), nil
+	}
+	e := preemption.Evaluator{Filters: []preemption.Filter{counting, refusing}}
+	_, err := e.PreemptGroup(ctx, c, g, preemption.GivenPlacement{Placer: onFirst})
+	if !errors.Is(err, context.Canceled) || tests != 3 {
+		t.Errorf("the error is %v after %d fit tests, want a cancellation after 3", err, tests)
 	}
 }
 
