@@ -51,7 +51,7 @@ func (o obstacles) protectsMoreThan(before obstacles) bool {
 
 // victimsAround returns the potential victims that concern a placement.
 func (q *gangQuery) victimsAround(placement []*Node) []*Victim {
-	if !q.sorted.confined {
+	if !q.bySums() {
 		return q.victims()
 	}
 	c, nearby := q.cluster, make(map[int]bool)
@@ -64,9 +64,8 @@ func (q *gangQuery) victimsAround(placement []*Node) []*Victim {
 		nearby[c.byName[p.NodeName].index] = true
 	}
 
-	// A group is listed on its first node in the cluster. Only in the plainest case is that its first nearby node.
-	plainest := q.Compare == nil && q.bySums()
-	listedEverywhere := func(v *Victim) bool { return len(v.Pods) > 1 && (!plainest || c.covered(v)) }
+	// A group that a PDB covers, and any group under a custom Compare, is listed on its first node in the cluster.
+	listedEverywhere := func(v *Victim) bool { return len(v.Pods) > 1 && (q.Compare != nil || c.covered(v)) }
 	lists := make(map[int][]*Victim, len(nearby))
 	for node := range nearby {
 		lists[node] = c.victimsAt(node)
@@ -79,10 +78,10 @@ func (q *gangQuery) victimsAround(placement []*Node) []*Victim {
 	return q.concerning(placement, q.gatherOn(slices.Sorted(maps.Keys(lists)), func(node int) []*Victim { return lists[node] }))
 }
 
-// concerning returns the victims that can matter to a placement. Unless a custom filter looks across nodes, these are
-// only those on the nodes used, and those that constraints refer to.
+// concerning returns the victims that can matter to a placement. With the built-in filters, these are only those on the
+// nodes used, and those that constraints refer to.
 func (q *gangQuery) concerning(placement []*Node, victims []*Victim) []*Victim {
-	if !q.sorted.confined {
+	if !q.bySums() {
 		return victims
 	}
 	used := make(map[*Node]bool, len(placement))
