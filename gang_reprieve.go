@@ -1,6 +1,10 @@
 package preemption
 
-import "slices"
+import (
+	"cmp"
+	"context"
+	"slices"
+)
 
 // What does a given placement cost? This is the second step of kube-scheduler's method. All victims that can be in the
 // way are removed, the members that still do not fit are left out, and as many victims as possible are put back.
@@ -28,7 +32,7 @@ func (q *gangQuery) evictFor(nodes []*Node, evict bool) (*gangPlan, error) {
 			inTheWay = q.obstaclesAt(p.nodes)
 		}
 		t, err := q.trialWithout(p, inTheWay)
-		if err != nil {
+		if err = cmp.Or(err, context.Cause(q.ctx)); err != nil {
 			return p, err
 		}
 		if t != nil {
