@@ -59,7 +59,7 @@ func (q *gangQuery) trialWithout(p *gangPlan, inTheWay obstacles) (trial, error)
 	}
 	for err == nil && !status.Fits() {
 		n := p.nodes[member]
-		q.leaveOut(p, member, status, inTheWay.protected)
+		q.refuseMember(p, member, status, inTheWay.protected)
 		if !p.canStart() {
 			break
 		}
@@ -78,9 +78,9 @@ func (q *gangQuery) trialWithout(p *gangPlan, inTheWay obstacles) (trial, error)
 	return nil, err
 }
 
-// leaveOut refuses a member that does not fit on its node. If PDBs protect victims, the gang's reason names all of
+// refuseMember leaves out a member that does not fit on its node. If PDBs protect victims, the gang's reason names all of
 // those PDBs, and the member's reason names the ones that matter on its node.
-func (q *gangQuery) leaveOut(p *gangPlan, member int, status Status, protected []Violation) {
+func (q *gangQuery) refuseMember(p *gangPlan, member int, status Status, protected []Violation) {
 	n, ofGang := p.nodes[member], status
 	if len(protected) > 0 && p.status.Fits() {
 		ofGang = protectedStatus(protected)
