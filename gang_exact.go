@@ -290,8 +290,9 @@ func (s *gangSearch) best() *gangPlan {
 		return p
 	}
 
-	// The least priority that suffices: capacities grow with it.
-	i, _ := slices.BinarySearchFunc(tops, size, func(top int64, size int) int {
+	// The least priority that suffices: capacities grow with it. The highest is not asked again, because Eligible
+	// accepts nobody once the context has ended.
+	i, _ := slices.BinarySearchFunc(tops[:len(tops)-1], size, func(top int64, size int) int {
 		return cmp.Compare(s.capacityUpTo(top), size)
 	})
 	s.distribute(p, size, tops[i])
