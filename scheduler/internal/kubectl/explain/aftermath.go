@@ -27,7 +27,7 @@ func aftermath(ctx context.Context, s *situation.Situation, subject *preemption.
 	if err != nil {
 		return nil, err
 	}
-	if g == nil {
+	if subject != nil {
 		if have := s.Cluster.Pod(subject.Namespace, subject.Name); have != nil && have.NodeName != "" {
 			return nil, nil // one more of that name cannot be created
 		}

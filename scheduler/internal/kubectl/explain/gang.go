@@ -26,9 +26,23 @@ type Gang struct {
 // GangOf returns the gang of the pod, nil if it belongs to none.
 func GangOf(s *situation.Situation, pod *preemption.Pod) (*Gang, error) {
 	if g := dump.Find(s.Contents.Cluster.PodGroups, pod.Namespace, pod.Group); g != nil && pod.Group != "" {
-		return gangOf(s, g)
+		return gangOf(s, g, podsWith(s, pod))
 	}
 	return nil, nil
+}
+
+// podsWith returns the cluster's pods with one that a manifest creates or that --what-if has changed.
+// A bound pod of the same name keeps its place, because the new one cannot be created.
+func podsWith(s *situation.Situation, pod *preemption.Pod) []*preemption.Pod {
+	pods := slices.Clone(s.State.Pods)
+	i := slices.IndexFunc(pods, func(p *preemption.Pod) bool { return keyOf(p) == keyOf(pod) })
+	if i < 0 {
+		return append(pods, pod)
+	}
+	if pods[i].NodeName == "" {
+		pods[i] = pod
+	}
+	return pods
 }
 
 // FindGang returns the gang of that name.
@@ -45,7 +59,7 @@ func FindGang(s *situation.Situation, namespace, name string) (*Gang, error) {
 			elsewhere = append(elsewhere, group.Namespace)
 			continue
 		}
-		g, err := gangOf(s, group)
+		g, err := gangOf(s, group, s.State.Pods)
 		if err == nil && g == nil {
 			err = fmt.Errorf("podgroup %s/%s has no gang policy: its pods are decided on one by one", namespace, name)
 		}
@@ -55,7 +69,7 @@ func FindGang(s *situation.Situation, namespace, name string) (*Gang, error) {
 }
 
 // gangOf returns the group as a gang, nil if it has no gang policy.
-func gangOf(s *situation.Situation, group *schedulingv1beta1.PodGroup) (*Gang, error) {
+func gangOf(s *situation.Situation, group *schedulingv1beta1.PodGroup, pods []*preemption.Pod) (*Gang, error) {
 	spec := s.Gang(group)
 	if spec == nil {
 		return nil, nil
@@ -63,7 +77,7 @@ func gangOf(s *situation.Situation, group *schedulingv1beta1.PodGroup) (*Gang, e
 	g := &Gang{Gang: spec, minCount: spec.MinCount}
 	bound := 0
 	var waiting []*preemption.Pod
-	for _, p := range s.State.Pods {
+	for _, p := range pods {
 		if p.Namespace != group.Namespace || p.Group != group.Name {
 			continue
 		}
