@@ -80,7 +80,7 @@ func TestGangStaysWholeAfterAFailedEviction(t *testing.T) {
 	stop()
 
 	// A crash between the condition and the deletion.
-	w.patch("train-0", preemptedStatus)
+	w.markPreempted("train-0")
 	recovered.Store(true)
 	defer w.start()()
 	w.addLow("second", 1)

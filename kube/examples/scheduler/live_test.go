@@ -83,8 +83,12 @@ func (w world) addLow(app string, n int) {
 	}
 }
 
-const preemptedStatus = `{"status": {"conditions": [
-	{"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler"}]}}`
+// markPreempted gives the condition a time, or the disruption controller would clear it at once as stale.
+func (w world) markPreempted(pod string) {
+	w.patch(pod, fmt.Sprintf(`{"status": {"conditions": [
+		{"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler", "lastTransitionTime": %q}]}}`,
+		time.Now().Format(time.RFC3339)))
+}
 
 func (w world) patch(pod, patch string) {
 	w.check(w.api.CoreV1().Pods("default").Patch(w.t.Context(), pod, types.StrategicMergePatchType, []byte(patch), metav1.PatchOptions{}, "status"))
@@ -161,7 +165,7 @@ func TestBurstKeepsThePDB(t *testing.T) {
 func TestGangs(t *testing.T) {
 	w := newWorld(t, 3)
 	w.add("broken", 3, false, true)
-	w.patch("broken-1", preemptedStatus)
+	w.markPreempted("broken-1")
 	w.check(nil, w.api.CoreV1().Pods("default").Delete(t.Context(), "broken-1", metav1.DeleteOptions{}))
 	defer w.start()()
 	// Only the marked pods tell the scheduler of the broken gang, so they get a grace period.
