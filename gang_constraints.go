@@ -71,7 +71,7 @@ func (s *gangShape) readSpread(p *preparedSpread, nodes []*Node) {
 	s.spread = p
 	for i := range p.spreads {
 		x := &p.spreads[i]
-		s.complete = s.complete && x.self == 1 && slices.Max(append(x.counts, 0)) == 0
+		s.complete = s.complete && x.self == 1 && x.countsPods && slices.Max(append(x.counts, 0)) == 0
 		if x.self == 0 || s.zones != nil {
 			continue
 		}
@@ -164,7 +164,7 @@ func (s *gangShape) zonesFor(workers int) (choices [][]victimset.Zone) {
 // boundsEveryPlan reports whether every placement that the spread allows is within the bounds of some floor that
 // zonesFor has returned. If the sums are too small for each of these, there is no plan.
 //
-// Proof. Suppose that the shape is complete, so no bound pod counts for the spread and no eviction changes a count.
+// Proof. Suppose that the shape is complete, so the spread counts the workers and no bound pod, whoever is evicted.
 // Suppose too that all members are workers, and that the spread counts every node that a worker can go to. Take any
 // placement, and let f be the number of workers in its emptiest zone, or zero if there are fewer zones than
 // MinDomains. Every zone has at least f workers. A zone's last worker passed the filter at a time when the emptiest zone
