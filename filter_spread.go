@@ -15,7 +15,8 @@ import (
 // empty selector, and yet subtracts them when a dry run removes them. So a terminating pod can be
 // chosen as a victim although that changes nothing, and running pods can be evicted in vain with it. Only
 // the reprieve has that quirk, also in the default planner for gangs. [VictimsBest], [BestPlacement],
-// [Evaluator.FitsAfterTermination] and decisions with tenants do not.
+// [Evaluator.FitsAfterTermination] and decisions with tenants do not. For a gang, an empty selector
+// before 1.38 counts only other preemptors' nominations, with either planner.
 func PodTopologySpread() Filter { return podTopologySpread{} }
 
 type podTopologySpread struct{}
@@ -41,9 +42,25 @@ func (podTopologySpread) Prepare(preemptor *Pod, view View) (Prepared, error) {
 	return f, nil
 }
 
+// memberSpread is the filter for the members of a gang. kube-scheduler counts anew for each member, with the
+// victims gone and the earlier members in place. So neither changes a spread that counts no pods.
+type memberSpread struct {
+	podTopologySpread
+	isMember func(*Pod) bool
+}
+
+func (m memberSpread) Prepare(member *Pod, view View) (Prepared, error) {
+	prepared, err := m.podTopologySpread.Prepare(member, view)
+	if f, ok := prepared.(*preparedSpread); ok {
+		f.isMember = m.isMember
+	}
+	return prepared, err
+}
+
 type preparedSpread struct {
 	preemptor *Pod
 	spreads   []spread
+	isMember  func(*Pod) bool // nil unless the preemptor is in a gang
 }
 
 // A spread is one constraint with the pods that it counts.
@@ -242,6 +259,9 @@ func (r *spreadRun) move(p *Pod, on *Node, delta int32) {
 			continue
 		}
 		if r.exact && p.NodeName != "" && !s.countsBound(p) {
+			continue
+		}
+		if !s.countsPods && f.isMember != nil && (p.NodeName != "" || f.isMember(p)) {
 			continue
 		}
 		if slices.ContainsFunc(f.spreads, func(o spread) bool { return o.of(on) == noDomain }) {

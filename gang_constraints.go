@@ -72,7 +72,7 @@ func (s *gangShape) readSpread(p *preparedSpread, nodes []*Node) {
 	for i := range p.spreads {
 		x := &p.spreads[i]
 		s.complete = s.complete && x.self == 1 && x.countsPods && slices.Max(append(x.counts, 0)) == 0
-		if x.self == 0 || s.zones != nil {
+		if x.self == 0 || !x.countsPods || s.zones != nil {
 			continue
 		}
 		s.zones, s.skew, s.counted = x.domains, x, make([]bool, len(x.counts))

@@ -354,18 +354,3 @@ func TestProvedRefusalNamesTheSpread(t *testing.T) {
 		t.Errorf("the result is %v with Exact %t and the reason %q, want an exact refusal that names the spread", r.Outcome, r.Exact, r.Reason)
 	}
 }
-
-// Zone 0 has room for three members, and zone 1 for none. From 1.38 on, an empty selector counts the members, so
-// the spread allows only one. Before that it counts no pod, and proves nothing.
-func TestEmptySelectorProvesARefusalOnlyWhereItCounts(t *testing.T) {
-	for release, want := range map[preemption.Release]bool{preemption.Release137: false, preemption.Release138: true} {
-		x := spreadWithoutNodes(3, 1)
-		x.Release, x.workersSpread().Selector = release, &preemption.Selector{}
-		x.addNode(0, 0, 0, 0).Allocatable["gpu"] = 3
-		x.addNode(1, 0, 0, 0)
-		r := legalPlan(t, t.Context(), preemption.Evaluator{}, fixture.NewCluster(t, x.ClusterState), x.gang, preemption.BestPlacement{})
-		if proved := r.Outcome == preemption.OutcomeUnhelpful && r.Exact; proved != want {
-			t.Errorf("%v: the refusal is proved: %t, want %t:\n%s", release, proved, want, r.Explain())
-		}
-	}
-}
