@@ -40,7 +40,7 @@ func main() {
 		for _, p := range n.pods {
 			c.Victims = append(c.Victims, preemption.NewPodVictim(p, c.Node))
 		}
-		// SelectVictimsOnNode also takes these two steps itself.
+		// These two steps are only for the output. SelectVictimsOnNode takes them itself.
 		sort.Slice(c.Victims, func(i, j int) bool { return preemption.MoreImportantVictim(c.Victims[i], c.Victims[j]) })
 		violating, _ := preemption.FilterVictimsWithPDBViolation(c.Victims, pdbs)
 		fmt.Println(n.name, "runs", c.Victims, "of which", len(violating), "would violate a PDB")
@@ -52,7 +52,7 @@ func main() {
 			candidates = append(candidates, &preemption.Candidate{Node: c.Node, Victims: s.Victims, Violations: s.Violations})
 		}
 	}
-	if best, _ := preemption.PickOneNode(candidates); best != nil {
+	if best, _ := preemption.PickOneNode(candidates); best != nil { // the second result says which criterion decided
 		fmt.Println("evict", best.Pods(), "from", best.Node.Name)
 	}
 }
