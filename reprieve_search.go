@@ -13,9 +13,9 @@ import "slices"
 // infeasible only after a test with all victims removed, as in the reprieve.
 
 // maySearch reports whether the search applies. A trace wants every step, and a filter's promise does not cover
-// pods on other nodes.
+// pods on other nodes. A case without a node has no other nodes.
 func (c *NodeCase) maySearch(victims []*Victim) bool {
-	return c.Monotone && c.Trace == nil && !slices.ContainsFunc(victims, c.spans)
+	return c.Monotone && c.Trace == nil && (c.Node == nil || !slices.ContainsFunc(victims, c.spans))
 }
 
 // selectBySearch replaces steps 2 to 5 of [SelectVictimsOnNode]. All victims are still in the dry run.
