@@ -76,3 +76,25 @@ func TestLostGPUMattersOnlyToPodsThatWantOne(t *testing.T) {
 		}
 	}
 }
+
+// A job has 2 GPUs on each of two nodes, so its eviction frees only 2 on node a.
+func TestPodsOnOtherNodesFreeNoRoom(t *testing.T) {
+	here, there := pod("job-0", "a", 10, 2), pod("job-1", "b", 10, 2)
+	a := node{
+		Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 6}},
+		pods: []*preemption.Pod{here, pod("serve", "a", 1000, 3)},
+	}
+	job := preemption.NewGroupVictim("job", []*preemption.Pod{here, there}, []*preemption.Node{a.Node, {Name: "b"}})
+	for _, want := range []struct {
+		gpus    int64
+		fits    bool
+		victims int
+	}{{1, true, 0}, {3, true, 1}, {4, false, 0}} {
+		pending := pod("train", "", 100, want.gpus)
+		c := preemption.NodeCase{Preemptor: pending, Node: a.Node, DryRun: a.dryRun(pending), Victims: []*preemption.Victim{job}}
+		s, err := preemption.SelectVictimsOnNode(c)
+		if err != nil || s.Status.Fits() != want.fits || len(s.Victims) != want.victims {
+			t.Errorf("the selection is %+v with error %v, want %+v", s, err, want)
+		}
+	}
+}
