@@ -18,7 +18,7 @@ func manyFullNodes(count int) string {
 
 func TestRefusedGangNamesTheMemberWithoutANode(t *testing.T) {
 	gang := func(policy string, cpu int, more string) string {
-		const member = "schedulingGroup: {podGroupName: train}, "
+		member := inTrain + policy
 		return doc("scheduling.k8s.io/v1beta1 PodGroup", "train", "spec: {priority: 100, schedulingPolicy: {gang: {minCount: 2}}, "+policy+"}") +
 			podDoc("launcher", "Job", "", 100, 3, member) + podDoc("worker", "Job", "", 100, cpu, member+more)
 	}

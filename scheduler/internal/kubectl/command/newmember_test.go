@@ -36,6 +36,6 @@ func TestWhatIfChangesAMember(t *testing.T) {
 		{"larger", gang(1), "", "explain worker --what-if cpu=5", 1, "for member worker"},
 		{"without the change", gang(5), "", "explain launcher --what-if cpu=1 -o jsonpath={.whatIf.without.outcome}", 1, "^unhelpful"},
 		{"victims without it", gang(3), "", "explain worker --what-if cpu=1 -o jsonpath={.whatIf.without.victims[*].name}", 0, "^batch-1 db-0"},
-		{"the group's priority decides", gang(3), "", "explain worker --what-if priority=0 -o name", 0, "^pod/batch-1\npod/db-0\n"},
+		{"another priority than the group's", gang(3), "", "explain worker --what-if priority=0", 3, "worker has priority 0, but its PodGroup train has 100"},
 	})
 }

@@ -123,12 +123,12 @@ func TestSimulateFormats(t *testing.T) {
 		}
 	}
 	thrash := []string{"simulate", "-f", "testdata/thrash.yaml", "-o"}
-	if code, stdout, _ := run(nil, append(thrash, "jsonpath={.end} {.cycle.periodSeconds} {.cycle.pods[*].name}")...); code != ExitNo || stdout != "repeats 30 a b" {
+	if code, stdout, _ := run(nil, append(thrash, "jsonpath={.end} {.cycle.periodSeconds} {.cycle.pods[*].name}")...); code != ExitNo || stdout != "repeats 60 a" {
 		t.Errorf("what repeats: exit code %d, %q", code, stdout)
 	}
-	// By 1.38 the first one stays.
-	if code, stdout, _ := run(nil, append(thrash, "jsonpath={.end}", "--kubernetes-version", "1.38")...); code != ExitYes || stdout != "settled" {
-		t.Errorf("by 1.38: exit code %d, %q", code, stdout)
+	// Without a second node the replacement stays pending.
+	if code, stdout, _ := run(nil, append(thrash, "jsonpath={.end}", "--what-if", "node/n2=remove")...); code != ExitYes || stdout != "settled" {
+		t.Errorf("on one node: exit code %d, %q", code, stdout)
 	}
 	if code, _, stderr := run(nil, args("-o", "html")...); code != ExitError || !strings.Contains(stderr, "--output") {
 		t.Errorf("-o html: exit code %d: %s", code, stderr)

@@ -61,6 +61,7 @@ func (o *explainOptions) explainPod(ctx context.Context, s *situation.Situation,
 		if pod, err = s.ApplyAll(cs.all, pod); err != nil {
 			return fmt.Errorf("--what-if: %w", err)
 		}
+		s.ChangeMembers([]*preemption.Pod{pod}, nil)
 	}
 	if cs.replicas > 1 {
 		// The copies stand for the pod itself too.

@@ -1,0 +1,83 @@
+package command
+
+import (
+	"strings"
+	"testing"
+)
+
+// The answers follow kube-scheduler's validatePodGroup in 1.37, and validatePodGroupHierarchy in 1.38.
+
+const neverPreempts = "preemptionPolicy: Never, "
+
+func trainGroup(fields string) string {
+	return doc("scheduling.k8s.io/v1beta1 PodGroup", "train", "spec: {schedulingPolicy: {gang: {minCount: 2}}, "+fields+"}")
+}
+
+func trainPod(name, node string, priority int, more string) string {
+	return podDoc(name, "Deployment", node, priority, 3, inTrain+more)
+}
+
+func TestGangWhoseMembersDisagreeIsNotTried(t *testing.T) {
+	launcher, worker := trainPod("launcher", "", 100, ""), trainPod("worker", "", 100, "")
+	for _, test := range []struct{ name, objects, reason string }{
+		{"the group has no priority", trainGroup("") + worker, "priority 100, but its PodGroup train has 0"},
+		{"another member's priority", gangOfTwo + trainPod("worker", "", 0, ""), "worker has priority 0, but its PodGroup train has 100"},
+		{"a bound member's priority", gangOfTwo + nodeDoc("c1") + trainPod("worker", "c1", 200, ""), "worker has priority 200"},
+		{"a bound member's scheduler", gangOfTwo + nodeDoc("c1") + trainPod("worker", "c1", 100, "schedulerName: other"), "schedulerName other"},
+		{"two policies", gangOfTwo + trainPod("worker", "", 100, neverPreempts), "worker has preemptionPolicy Never, but pod launcher"},
+		{"the group's policy", trainGroup(neverPreempts+"priority: 100") + worker, "PreemptLowerPriority, but its PodGroup train has Never"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			cluster := fullNodes + launcher + test.objects
+			runCases(t, []commandCase{
+				{"pod", cluster, "", "explain launcher", 3, test.reason},
+				{"pod's victims", cluster, "", "explain launcher -o jsonpath={.state}{.victims}", 3, `^not-tried\[\]`},
+				{"group", cluster, "", "explain podgroup/train", 3, test.reason},
+				{"group's victims", cluster, "", "explain podgroup/train -o jsonpath={.state}{.victims}", 3, `^not-tried\[\]`},
+				{"queue", cluster, "", "explain --all-pending -o wide", 1, test.reason},
+				{"simulation", cluster, "", "simulate", 3, "0 pods started, 0 evicted.*" + test.reason},
+			})
+		})
+	}
+}
+
+func TestWhichMembersHaveToAgree(t *testing.T) {
+	pair := func(more string) string {
+		return trainPod("launcher", "", 100, more) + trainPod("worker", "", 100, more)
+	}
+	gang := fullNodes + gangOfTwo + pair("")
+	basic := fullNodes + pair("") + doc("scheduling.k8s.io/v1beta1 PodGroup", "train", "spec: {schedulingPolicy: {basic: {}}}")
+	const explain, victims = "explain launcher -o name", "^pod/batch-1\npod/db-0\n"
+	runCases(t, []commandCase{
+		{"none preempts", emptyNodes + gangOfTwo + pair(neverPreempts), "", "simulate", 0, "2 pods started"},
+		{"a finished pod", gang + withStatus(trainPod("old", "a1", 0, ""), "phase: Failed"), "", explain, 0, victims},
+		{"another scheduler's queue", gang + trainPod("old", "", 0, "schedulerName: other"), "", explain, 0, victims},
+		{"another namespace", gang + marked(trainPod("old", "", 0, ""), "namespace: other"), "", explain, 0, victims},
+		{"a removed node", gang + nodeDoc("c1") + trainPod("old", "c1", 0, ""), "", explain + " --what-if node/c1=remove", 0, victims},
+		{"a group that is no gang", basic, "", "simulate", 3, "0 evicted.*its PodGroup train has 0"},
+		{"before 1.37", strings.ReplaceAll(basic, "v1.37", "v1.36"), "", "simulate", 0, "2 pods started, 2 evicted"},
+	})
+}
+
+func TestQuestionChangesWhetherMembersAgree(t *testing.T) {
+	classes := priorityClass("high", 100, "") + priorityClass("patient", 100, neverPreempts)
+	role := func(name, class string) string {
+		return workloadDoc("Deployment", name, "replicas: 1,", classTemplate(name, class, 3, inTrain))
+	}
+	group, launcher := trainGroup("priorityClassName: high"), trainPod("launcher", "", 100, "")
+	full := fullNodes + classes + group
+	broken := full + launcher + trainPod("worker", "", 0, "")
+	patient := group + role("launcher", "patient") + role("worker", "patient")
+	const starts, refused = "2 pods started, 2 evicted", "0 pods started, 0 evicted.*priority 0, but its PodGroup train has 100"
+	runCases(t, []commandCase{
+		{"a new gang", full, role("launcher", "high") + role("worker", "high"), "simulate", 0, starts},
+		{"one role lacks the class", full, role("launcher", "high") + role("worker", "high") + role("logs", ""), "simulate", 3, refused},
+		{"a new member holds the others", full + launcher + trainPod("worker", "", 100, ""), role("logs", ""), "simulate", 3, refused},
+		{"a rollout corrects it", broken + role("worker", ""), role("worker", "high"), "simulate", 0, starts},
+		{"a pod corrects it", broken, doc("v1 Pod", "worker", podSpec(100, 3, inTrain+"priorityClassName: high")), "simulate", 0, starts},
+		{"--what-if corrects it", broken, "", "explain worker --what-if priority=100 -o name", 0, "^pod/batch-1\npod/db-0\n"},
+		{"a group has no policy in 1.37", emptyNodes + classes, patient, "simulate", 0, "2 pods started"},
+		{"it has its class's in 1.38", strings.ReplaceAll(emptyNodes, "v1.37", "v1.38") + classes, patient, "simulate", 3,
+			"Never, but its PodGroup train has PreemptLowerPriority"},
+	})
+}
