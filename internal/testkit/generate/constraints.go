@@ -34,7 +34,22 @@ func (g *generator) constrain() {
 		}
 	}
 
-	p := &g.c.Preemptor
+	if len(g.c.Gang) == 0 {
+		g.constrainPending(&g.c.Preemptor)
+	}
+	for i := range g.c.Gang {
+		if m := &g.c.Gang[i].Pod; i == 0 || g.chance(0.2) {
+			g.constrainPending(m)
+		} else {
+			like := &g.c.Gang[i-1]
+			m.Labels, m.Affinity, m.Spread = like.Labels, like.Affinity, like.Spread
+		}
+	}
+}
+
+// constrainPending gives the preemptor, or a member of a gang, its labels and constraints.
+func (g *generator) constrainPending(p *golden.Pod) {
+	s := &g.shape
 	p.Labels, p.Affinity = map[string]string{"app": pick(g, apps...)}, &golden.Affinity{}
 	if g.chance(0.5) {
 		p.Labels["tier"] = pick(g, tiers...)

@@ -18,13 +18,26 @@ func Case(seed uint64, name string) golden.Case {
 	if i < 0 {
 		panic(fmt.Sprintf("generate: no family %q", name))
 	}
+	return caseOf(seed, name, families[i].shape)
+}
+
+// ConstrainedGang returns a gang with spreads and affinity, beside terminating and nominated pods. It is in none of
+// the [Families], because the library deviates from kube-scheduler for some such gangs.
+func ConstrainedGang(seed uint64) golden.Case {
+	return caseOf(seed, "constrainedgang", with(func(s *shape) {
+		s.gang, s.budgets, s.nodes, s.roomy = span{1, 4}, span{0, 2}, span{2, 5}, 0.3
+		s.podAffinity, s.spread, s.terminating, s.nominated, s.namespaces = 0.4, 0.7, 0.1, 0.1, 0.05
+	}))
+}
+
+func caseOf(seed uint64, name string, s shape) golden.Case {
 	// Families do not share their random numbers: the same seed means nothing
 	// in common.
 	h := fnv.New64a()
 	h.Write([]byte(name))
 	g := &generator{
 		rng:   rand.New(rand.NewPCG(seed, h.Sum64())),
-		shape: families[i].shape,
+		shape: s,
 		c: golden.Case{
 			Name:   fmt.Sprintf("%s-%d", name, seed),
 			Family: name,

@@ -1,0 +1,1 @@
+../../_judge/constrainedgang_test.go
