@@ -25,7 +25,7 @@ func TestMinPriorityIsMinimal(t *testing.T) {
 	found, none := 0, 0
 	for i := 0; i < len(cases); i += 17 {
 		c := &cases[i]
-		if c.Family == "gang" || c.Name == "report-B01" || c.Name == "report-B02" {
+		if len(c.Gang) > 0 || c.Name == "report-B01" || c.Name == "report-B02" {
 			continue
 		}
 		dump := writeList(t, append(render(c), renderPod(&c.Preemptor)))
