@@ -42,3 +42,21 @@ func TestJobHasOneAllowance(t *testing.T) {
 		t.Errorf("the search took %d steps with an allowance of %d, and %d without one", work, all/10, all)
 	}
 }
+
+func TestTriesRaiseTheAllowance(t *testing.T) {
+	c, err := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{{Name: "a"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	allowanceWith := func(tries int) int {
+		mover := &Mover{Tries: tries, Movable: func(*preemption.Pod) bool { return true }}
+		d, err := newDraft(t.Context(), mover, c, &preemption.Gang{Members: []*preemption.Pod{{Name: "member"}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return newSearch(d).allowance
+	}
+	if got, want := allowanceWith(3*defaultTries), 3*allowanceWith(0); got != want {
+		t.Errorf("three times the tries allow %d steps, want %d", got, want)
+	}
+}
