@@ -82,7 +82,7 @@ func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
 	t.plan.Clear()
 	t.plan.Request(c.leastQuota(), +1)
 	t.classifyQueues()
-	step := memberStep{query: c.gangQuery, member: member, placed: make([]*Node, len(c.gang.Members))}
+	step := memberStep{query: c.gangQuery, steps: &c.effort.members, member: member, placed: make([]*Node, len(c.gang.Members))}
 	var err error
 	if step.prepared, err = c.sorted.prepareBeside(c.gang.Members[member], c.cluster, nil); err != nil {
 		return finding{}, err

@@ -258,8 +258,8 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	q := a.q
 	a.steps--
-	q.effort.exact.add(1, stepsPerBranch)
-	if a.steps < 0 || q.effort.exact.usedUp() {
+	q.effort.allPlans.add(1, stepsPerBranch)
+	if a.steps < 0 || q.effort.allPlans.usedUp() {
 		return false, errOutOfSteps
 	}
 	if err := q.ctx.Err(); err != nil {
@@ -271,7 +271,7 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 		return tests[slices.IndexFunc(tests, ofKind)].passes()
 	}
 	a.steps -= stepsToPrepare
-	q.effort.exact.add(1, stepsPerFilterRun)
+	q.effort.allPlans.add(1, stepsPerFilterRun)
 	a.nodes[member] = n
 	test, err := q.startRun(member, a.nodes, a.gone)
 	a.nodes[member] = nil

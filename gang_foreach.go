@@ -13,7 +13,7 @@ func (c *gangChain) preemptForEach() (finding, error) {
 	p := c.newPlan()
 	var victims []*Victim
 	for i, m := range c.gang.Members {
-		if c.hasPlanBeside(nil) && c.effort.endsImproving() {
+		if c.hasStartingPlan() && c.effort.members.usedUp() {
 			return finding{}, nil
 		}
 		r, err := c.preemptOn(clone, m)

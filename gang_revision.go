@@ -7,15 +7,16 @@ import "context"
 // planGang is the search of a revision for PreemptGroup. The default planner charges all potential victims to their
 // PDBs, so it misjudges which spare replicas may go. If its plan would be dropped, it plans again within what the
 // PDBs allow. That attempt comes second, because it hands out the allowed evictions beforehand and so misses plans too.
-func (v *revision) planGang(ctx context.Context, c *Cluster, g *Gang, planner Planner, effort *gangEffort) (*GangResult, error) {
-	r, err := v.pass.preemptGroupOnce(ctx, c, g, planner, effort)
+// Each has steps of its own, or a long first pass would cost an outage.
+func (v *revision) planGang(ctx context.Context, c *Cluster, g *Gang, planner Planner) (*GangResult, error) {
+	r, err := v.pass.preemptGroupOnce(ctx, c, g, planner, newGangEffort())
 	mayMisjudge := !isBestPlacement(planner) && c.budgets.count() > 0 && v.pass.Budgets != BudgetsRespected
 	if err != nil || !mayMisjudge || r.Outcome != OutcomePreempt || v.accepts(r.candidate()) {
 		return r, err
 	}
 	respecting := v.pass.clone()
 	respecting.Budgets = BudgetsRespected
-	r, err = respecting.preemptGroupOnce(ctx, c, g, planner, effort)
+	r, err = respecting.preemptGroupOnce(ctx, c, g, planner, newGangEffort())
 	if err != nil {
 		return nil, err
 	}
