@@ -36,6 +36,10 @@ func (q *gangQuery) decideForSubsets(refusal *gangPlan, planner Planner) (*GangR
 			break
 		}
 		r, err := q.preemptGroupOnce(q.ctx, c, subset, planner, q.effort)
+		if best != nil && q.endsEarly(err) {
+			proved = false
+			break
+		}
 		if err != nil {
 			return nil, err
 		}
