@@ -118,3 +118,58 @@ func (c *gangClone) forget(member *Pod) error {
 	}
 	return c.RemovePod(member.Namespace, member.Name)
 }
+
+// A memberFilter is a custom filter while Preempt decides for a member. It keeps the first error, because Preempt
+// passes over a node where a filter fails, and a gang's decision has to end there.
+type memberFilter struct {
+	Filter
+	member  *Pod
+	view    View
+	failure *error
+}
+
+func (f memberFilter) Prepare(*Pod, View) (Prepared, error) {
+	p, err := f.Filter.Prepare(f.member, f.view)
+	if _, onNode := p.(NodeOnlyFilter); onNode || p == nil || err != nil {
+		return p, f.record("prepare", nil, err) // findAlike has asked the node filters about every node
+	}
+	return memberPrepared{p, f}, nil
+}
+
+func (f memberFilter) record(step string, n *Node, err error) error {
+	if err != nil && *f.failure == nil {
+		*f.failure = stepError(step, n, nil, &FilterError{f.Name(), err})
+	}
+	return err
+}
+
+type memberPrepared struct {
+	prepared Prepared
+	filter   memberFilter
+}
+
+func (p memberPrepared) Monotone() bool { return monotone(p.prepared) }
+
+func (p memberPrepared) Begin(n *Node) (DryRun, error) {
+	run, err := p.prepared.Begin(n)
+	return &memberRun{run, n, p.filter}, p.filter.record("begin", n, err)
+}
+
+type memberRun struct {
+	run    DryRun
+	node   *Node
+	filter memberFilter
+}
+
+func (r *memberRun) Add(p *Pod, on *Node) error {
+	return r.filter.record("add pod", r.node, r.run.Add(p, on))
+}
+
+func (r *memberRun) Remove(p *Pod, on *Node) error {
+	return r.filter.record("remove pod", r.node, r.run.Remove(p, on))
+}
+
+func (r *memberRun) Fits() (Status, error) {
+	status, err := r.run.Fits()
+	return status, r.filter.record("test fit", r.node, err)
+}
