@@ -109,6 +109,8 @@ func (x *smallCase) addConstraints(r *rand.Rand) {
 	constrain(x.gang, oneOf(r,
 		&preemption.Constraints{TopologySpread: spreadOver(key, 1)},
 		&preemption.Constraints{TopologySpread: []preemption.TopologySpreadConstraint{{TopologyKey: key, MaxSkew: 1, Selector: labelled("app", "db")}}},
+		&preemption.Constraints{TopologySpread: slices.Concat(spreadOver("zone", 1), spreadOver("host", 1))},
+		&preemption.Constraints{TopologySpread: slices.Concat(spreadOver("host", 2), spreadOver("rack", 1))},
 		&preemption.Constraints{PodAffinity: towardsJob(key)},
 		&preemption.Constraints{PodAntiAffinity: towardsJob(key)},
 		&preemption.Constraints{PodAffinity: database},
