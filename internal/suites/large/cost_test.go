@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"example.com/preemption"
@@ -74,22 +75,25 @@ func countPlaced(assignments []preemption.Assignment) (placed int) {
 }
 
 // storedCosts has the cost of each case under the name of its test.
-type storedCosts map[string]cost
+type storedCosts struct {
+	mutex  sync.Mutex
+	byName map[string]cost
+}
 
 // readCosts reads the file. With -improve, it is written again at the end of the test.
-func readCosts(t *testing.T) storedCosts {
+func readCosts(t *testing.T) *storedCosts {
 	text, err := os.ReadFile(costsFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored := make(storedCosts)
+	stored := &storedCosts{byName: make(map[string]cost)}
 	for line := range strings.Lines(string(text)) {
 		var name string
 		var c cost
 		if _, err := fmt.Sscanf(line, costFormat, &name, &c.placed, &c.violations, &c.priority, &c.outages, &c.pods); err != nil {
 			t.Fatalf("%s: %q: %v", costsFile, line, err)
 		}
-		stored[name] = c
+		stored.byName[name] = c
 	}
 	if *improve {
 		t.Cleanup(func() { stored.write(t) })
@@ -97,10 +101,10 @@ func readCosts(t *testing.T) storedCosts {
 	return stored
 }
 
-func (s storedCosts) write(t *testing.T) {
+func (s *storedCosts) write(t *testing.T) {
 	var text []byte
-	for _, name := range slices.Sorted(maps.Keys(s)) {
-		c := s[name]
+	for _, name := range slices.Sorted(maps.Keys(s.byName)) {
+		c := s.byName[name]
 		text = fmt.Appendf(text, costFormat, name, c.placed, c.violations, c.priority, c.outages, c.pods)
 	}
 	if err := os.WriteFile(costsFile, text, 0o644); err != nil {
@@ -109,12 +113,14 @@ func (s storedCosts) write(t *testing.T) {
 }
 
 // check compares the cost of a legal plan with the stored one.
-func (s storedCosts) check(t *testing.T, c cost) {
+func (s *storedCosts) check(t *testing.T, c cost) {
 	t.Helper()
-	stored, known := s[t.Name()]
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	stored, known := s.byName[t.Name()]
 	switch {
 	case *improve && (!known || c.betterThan(stored)):
-		s[t.Name()] = c
+		s.byName[t.Name()] = c
 	case !known:
 		t.Errorf("%s lacks this case: add it with -improve", costsFile)
 	case c.clearlyWorseThan(stored):
