@@ -31,16 +31,16 @@ const stepsToPrepare = 2_000
 
 // allPlans is the attempt for a small cluster with tenants.
 func (c *gangChain) allPlans() (finding, error) {
-	return findingOf(c.inBestDomain(c.domains, func(*gangPlan) (*gangPlan, error) { return c.exhaustive() }))
+	return findingOf(c.inBestDomain(c.domains, func(d domain, _ *gangPlan) (*gangPlan, error) { return c.exhaustive(d) }))
 }
 
 // exhaustive goes through all plans: the most members first, for each set of members every set of
 // victims that could be the best, and for each of those the placements. If the steps run out it
 // returns the best plan so far, not exact.
-func (q *gangQuery) exhaustive() (*gangPlan, error) {
+func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
 	t := q.tenancy()
 	defer t.plan.Clear()
-	room := &anyPlacement{q: q, steps: exhaustiveSteps}
+	room := &anyPlacement{q: q, domain: d, steps: exhaustiveSteps}
 	if err := room.begin(); err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func (q *gangQuery) exhaustive() (*gangPlan, error) {
 	t.plan.Clear()
 	q.cutShort = q.cutShort || err != nil
 	if !best.Found { // placing one by one has the reasons
-		explained, failure := q.oneByOne(memberStrategy{order: upTo(len(p.nodes)), best: true})
+		explained, failure := q.oneByOne(d, memberStrategy{order: upTo(len(p.nodes)), best: true})
 		if failure == nil {
 			explained.exact = err == nil && !explained.canStart()
 		}
@@ -124,6 +124,7 @@ func (q *gangQuery) forEachMemberSubset(chosen []int, from, count int, try func(
 // anyPlacement is the trial in which members fit if they do on any nodes of the domain.
 type anyPlacement struct {
 	q       *gangQuery
+	domain  domain
 	members []int
 	nodes   []*Node // by member: the placement that was found last
 	steps   int     // left
@@ -150,7 +151,7 @@ func (a *anyPlacement) begin() error {
 		if err != nil {
 			return err
 		}
-		for _, n := range q.domain.nodes {
+		for _, n := range a.domain.nodes {
 			run, err := prepared.Begin(n)
 			if err != nil {
 				return &StepError{Step: "begin", Node: n.Name, Err: err}
@@ -223,7 +224,7 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 	}
 	i, kinds := members[0], a.q.sorted.kinds
 	alikeToTheEnd := !slices.ContainsFunc(members, func(j int) bool { return kinds[j] != kinds[i] })
-	for k, n := range a.q.domain.nodes[from:] {
+	for k, n := range a.domain.nodes[from:] {
 		if takes, err := a.takes(i, n); err != nil {
 			return false, err
 		} else if !takes {
