@@ -22,9 +22,8 @@ const mostKindsToCount = 8
 // refuseByCapacity is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
 // nothing.
 func (c *gangChain) refuseByCapacity() (finding, error) {
-	t := c.tenancy()
+	t := c.beginPlan()
 	defer c.disableEvictionsIfAsIs()()
-	defer t.plan.Clear()
 	if !c.collectPossibleVictims() {
 		return finding{}, nil
 	}
@@ -76,10 +75,8 @@ func (q *gangQuery) collectPossibleVictims() bool {
 // provedRefusal returns a refusal that is known to be right. Its reasons are those of one member on the first
 // nodes, and a reason of the proof's own if there is one.
 func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
-	t := c.tenancy()
+	t := c.beginPlan()
 	defer c.disableEvictionsIfAsIs()()
-	defer t.plan.Clear()
-	t.plan.Clear()
 	t.plan.Request(c.leastQuota(), +1)
 	t.classifyQueues()
 	step := memberStep{query: c.gangQuery, steps: &c.effort.members, member: member, placed: make([]*Node, len(c.gang.Members))}

@@ -38,8 +38,6 @@ func (c *gangChain) allPlans() (finding, error) {
 // victims that could be the best, and for each of those the placements. If the steps run out it
 // returns the best plan so far, not exact.
 func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
-	t := q.tenancy()
-	defer t.plan.Clear()
 	room := &anyPlacement{q: q, domain: d, steps: exhaustiveSteps}
 	if err := room.begin(); err != nil {
 		return nil, err
@@ -47,7 +45,7 @@ func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
 	var best reclaim.Result
 	p := q.newPlan()
 	try := func(members []int) error {
-		t.plan.Clear()
+		t := q.beginPlan()
 		for _, i := range members {
 			t.request(+1, q.gang.Members[i])
 		}
@@ -77,7 +75,6 @@ func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
 	if err != nil && !errors.Is(err, errOutOfSteps) {
 		return nil, err
 	}
-	t.plan.Clear()
 	q.cutShort = q.cutShort || err != nil
 	if !best.Found { // placing one by one has the reasons
 		explained, failure := q.oneByOne(d, memberStrategy{order: upTo(len(p.nodes)), best: true})
@@ -90,11 +87,9 @@ func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
 		if n == nil {
 			const reason = "no legal plan places it beside the others"
 			p.refused(i, reason, unschedulable(reason))
-		} else {
-			t.request(+1, q.gang.Members[i])
 		}
 	}
-	t.plan.Reset(best.Best)
+	q.beginPlan(p.members()...).plan.Reset(best.Best)
 	p.exact = err == nil
 	return q.setVictimsAndAskAccept(p)
 }
