@@ -21,21 +21,18 @@ const mostKindsToCount = 8
 
 // refuseByCapacity is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
 // nothing.
-func (c *gangChain) refuseByCapacity() (finding, error) {
-	t := c.beginPlan()
-	defer c.disableEvictionsIfAsIs()()
-	if !c.collectPossibleVictims() {
-		return finding{}, nil
-	}
+func refuseByCapacity(in attemptInput) (finding, error) {
+	t := in.tenancy()
+	in.collectPossibleVictims()
 	if b := t.plan.OverLimit(); !t.canFix(b) {
-		return finding{c.refusal(t.breachStatus(b)), provedBest}, t.Err()
+		return finding{plan: in.refusal(t.breachStatus(b)), proved: true}, t.Err()
 	}
-	if !c.sorted.resources || len(c.domains) == 0 {
+	if !in.sorted.resources || len(in.domains) == 0 {
 		return finding{}, nil
 	}
-	sums := c.newGangSums()
+	sums := in.newGangSums()
 	var nearest shortage
-	for i, d := range c.domains {
+	for i, d := range in.domains {
 		short, err := sums.shortageIn(d)
 		if err != nil || short == nil {
 			return finding{}, err
@@ -44,48 +41,34 @@ func (c *gangChain) refuseByCapacity() (finding, error) {
 			nearest = *short
 		}
 	}
-	return c.provedRefusal(nearest.member, nearest.reason)
-}
-
-// disableEvictionsIfAsIs makes the tenancy offer no victims while the gang is placed as it is. It returns what
-// undoes that.
-func (c *gangChain) disableEvictionsIfAsIs() (undo func()) {
-	t := c.tenancy()
-	t.evictionsDisabled = !c.evict
-	return func() { t.evictionsDisabled = false }
+	return in.provedRefusal(nearest.member, nearest.reason)
 }
 
 // collectPossibleVictims requests the least quota that the gang can start with, and classifies the queues
 // so that every pod which some plan could evict is a potential victim. More members only make a
-// claim harder, so no plan for more of them has other victims. It reports false if optional members
-// differ in the resources that they ask for: the rules then depend on which are chosen.
-func (q *gangQuery) collectPossibleVictims() bool {
-	if !q.minimumRequestsEveryResource() {
-		return false
-	}
+// claim harder, so no plan for more of them has other victims.
+func (q *gangQuery) collectPossibleVictims() {
 	t, least := q.tenancy(), q.leastQuota()
 	t.plan.Request(least, +1)
 	t.classifyQueuesForEveryClaim()
 	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool { return !t.canFix(b) })
 	t.plan.ClassifyQueuesIf(q.cluster.queues.members, func(b reclaim.Breach) bool { return slices.Contains(earnable, b) })
 	clear(t.pools)
-	return true
 }
 
 // provedRefusal returns a refusal that is known to be right. Its reasons are those of one member on the first
 // nodes, and a reason of the proof's own if there is one.
-func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
-	t := c.beginPlan()
-	defer c.disableEvictionsIfAsIs()()
-	t.plan.Request(c.leastQuota(), +1)
+func (q *gangQuery) provedRefusal(member int, reason string) (finding, error) {
+	t := q.beginPlan()
+	t.plan.Request(q.leastQuota(), +1)
 	t.classifyQueues()
-	step := memberStep{query: c.gangQuery, steps: &c.effort.members, member: member, placed: make([]*Node, len(c.gang.Members))}
+	step := memberStep{query: q, steps: &q.effort[memberSteps], member: member, placed: make([]*Node, len(q.gang.Members))}
 	var err error
-	if step.prepared, err = c.sorted.prepareBeside(c.gang.Members[member], c.cluster, nil); err != nil {
+	if step.prepared, err = q.sorted.prepareBeside(q.gang.Members[member], q.cluster, nil); err != nil {
 		return finding{}, err
 	}
 	var nodes []int
-	for _, d := range c.domains {
+	for _, d := range q.domains {
 		nodes = append(nodes, d.indices...)
 	}
 	status, err := step.whyNot(nodes)
@@ -98,7 +81,7 @@ func (c *gangChain) provedRefusal(member int, reason string) (finding, error) {
 			text += "; " + more
 		}
 	}
-	return finding{c.refusalBecauseOf(member, unschedulable(text)), provedBest}, t.Err()
+	return finding{plan: q.refusalBecauseOf(member, unschedulable(text)), proved: true}, t.Err()
 }
 
 // refusalBecauseOf gives the status to one member and those like it. Other members may well have room.

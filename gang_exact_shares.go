@@ -162,7 +162,7 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	switch {
 	case s.ctx.Err() != nil:
 		steps = 0 // what can be had at once from here on
-	case s.effort.exact.usedUp():
+	case s.steps.usedUp():
 		steps = briefCoverSteps
 	}
 
@@ -174,7 +174,7 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	}
 	sort.Stable(g)
 	set := s.solver.Cheapest(g.items, g.missing(s, n, members), steps)
-	s.effort.exact.add(set.Steps, stepsPerBranch)
+	s.steps.add(set.Steps, stepsPerBranch)
 	p.exact = p.exact && set.Exact
 	x := &share{node: n, members: members, cost: set.Cost.Plus(g.cost), refs: slices.Clone(g.forced)}
 	for _, i := range set.Chosen {
@@ -199,7 +199,7 @@ func (s *gangSearch) await(x *share, g *evictable, chosen []int, steps int) (exa
 		}
 	}
 	set := s.solver.Cheapest(g.waits, missing, steps)
-	s.effort.exact.add(set.Steps, stepsPerBranch)
+	s.steps.add(set.Steps, stepsPerBranch)
 	for _, i := range set.Chosen {
 		x.refs = append(x.refs, g.waitRefs[i])
 	}
@@ -233,7 +233,7 @@ type evictable struct {
 // top. They are valid until the next call.
 func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 	s.pause()
-	s.effort.exact.add(len(s.table.Priorities(n.index))-s.firstUpTo(n, top), stepsPerResident)
+	s.steps.add(len(s.table.Priorities(n.index))-s.firstUpTo(n, top), stepsPerResident)
 	g, dims := &s.buffer, len(s.demands)
 	*g = evictable{items: g.items[:0], refs: g.refs[:0], sizes: g.sizes[:0], forced: g.forced[:0], slab: g.slab[:0],
 		freed: append(g.freed[:0], make([]int64, dims)...), avail: append(g.avail[:0], n.free...),

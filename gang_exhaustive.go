@@ -29,16 +29,16 @@ const exhaustiveSteps = 30_000_000
 // permutes one placement.
 const stepsToPrepare = 2_000
 
-// allPlans is the attempt for a small cluster with tenants.
-func (c *gangChain) allPlans() (finding, error) {
-	return findingOf(c.inBestDomain(c.domains, func(d domain, _ *gangPlan) (*gangPlan, error) { return c.exhaustive(d) }))
+// tryAllPlans is the attempt for a small cluster with tenants.
+func tryAllPlans(in attemptInput) (finding, error) {
+	return findingOf(in.inBestDomain(in.domains, func(d domain, _ *gangPlan) (*gangPlan, error) { return in.exhaustive(d, in.steps) }))
 }
 
 // exhaustive goes through all plans: the most members first, for each set of members every set of
 // victims that could be the best, and for each of those the placements. If the steps run out it
 // returns the best plan so far, not exact.
-func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
-	room := &anyPlacement{q: q, domain: d, steps: exhaustiveSteps}
+func (q *gangQuery) exhaustive(d domain, steps *allowance) (*gangPlan, error) {
+	room := &anyPlacement{q: q, domain: d, allowance: steps, steps: exhaustiveSteps}
 	if err := room.begin(); err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func (q *gangQuery) exhaustive(d domain) (*gangPlan, error) {
 	}
 	q.cutShort = q.cutShort || err != nil
 	if !best.Found { // placing one by one has the reasons
-		explained, failure := q.oneByOne(d, memberStrategy{order: upTo(len(p.nodes)), best: true})
+		explained, failure := q.oneByOne(d, memberStrategy{order: upTo(len(p.nodes)), best: true, steps: &q.effort[memberSteps]})
 		if failure == nil {
 			explained.exact = err == nil && !explained.canStart()
 		}
@@ -118,11 +118,12 @@ func (q *gangQuery) forEachMemberSubset(chosen []int, from, count int, try func(
 
 // anyPlacement is the trial in which members fit if they do on any nodes of the domain.
 type anyPlacement struct {
-	q       *gangQuery
-	domain  domain
-	members []int
-	nodes   []*Node // by member: the placement that was found last
-	steps   int     // left
+	q         *gangQuery
+	domain    domain
+	members   []int
+	nodes     []*Node    // by member: the placement that was found last
+	steps     int        // left in this domain
+	allowance *allowance // for all domains
 	// With local filters each kind has one dry run on each node, which hears of all victims and
 	// members. With others a dry run is begun for each test, without those gone.
 	tests map[*Node][]kindTest
@@ -254,8 +255,8 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	q := a.q
 	a.steps--
-	q.effort.allPlans.add(1, stepsPerBranch)
-	if a.steps < 0 || q.effort.allPlans.usedUp() {
+	a.allowance.add(1, stepsPerBranch)
+	if a.steps < 0 || a.allowance.usedUp() {
 		return false, errOutOfSteps
 	}
 	if err := q.ctx.Err(); err != nil {
@@ -267,7 +268,7 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 		return tests[slices.IndexFunc(tests, ofKind)].passes()
 	}
 	a.steps -= stepsToPrepare
-	q.effort.allPlans.add(1, stepsPerFilterRun)
+	a.allowance.add(1, stepsPerFilterRun)
 	a.nodes[member] = n
 	test, err := q.startRun(member, a.nodes, a.gone)
 	a.nodes[member] = nil

@@ -8,19 +8,19 @@ import (
 // preemptForEach is the attempt that calls Preempt for one member after another, and carries out each decision on a
 // clone. The other searches choose their nodes by sums of requests, which say little under a custom filter. Preempt
 // asks that filter about every node that could win.
-func (c *gangChain) preemptForEach() (finding, error) {
-	clone := &gangClone{Cluster: c.cluster.Clone(), originals: make(map[*Pod]*Pod)}
-	p := c.newPlan()
+func preemptForEach(in attemptInput) (finding, error) {
+	clone := &gangClone{Cluster: in.cluster.Clone(), originals: make(map[*Pod]*Pod)}
+	p := in.newPlan()
 	var victims []*Victim
-	for i, m := range c.gang.Members {
-		if c.hasStartingPlan() && c.effort.members.usedUp() {
+	for i, m := range in.gang.Members {
+		if in.hasPlan() && in.steps.usedUp() {
 			return finding{}, nil
 		}
-		r, err := c.preemptOn(clone, m)
+		r, err := in.preemptOn(clone, m)
 		if err != nil {
 			return finding{}, err
 		}
-		c.effort.members.add(r.FilterRuns, stepsPerFilterRun)
+		in.steps.add(r.FilterRuns, stepsPerFilterRun)
 		if r.Outcome != OutcomeFits && r.Outcome != OutcomePreempt {
 			p.refused(i, noRoom, unschedulable(noRoom))
 			if err := clone.forget(m); err != nil { // it must not hold room against the others
@@ -33,11 +33,11 @@ func (c *gangChain) preemptForEach() (finding, error) {
 		}
 		p.nodes[i], victims = r.Node, append(victims, r.Victims...)
 	}
-	evictions, ok := c.tenancy().evictionsFor(victims)
+	evictions, ok := in.tenancy().evictionsFor(victims)
 	if !ok || !p.canStart() {
 		return finding{}, nil
 	}
-	p, err := c.confirm(p, evictions)
+	p, err := in.confirm(p, evictions)
 	if err != nil || !p.canStart() {
 		return finding{}, err // the other attempts explain a refusal
 	}

@@ -8,9 +8,9 @@ import "context"
 // PDBs, so it misjudges which spare replicas may go. If its plan would be dropped, it plans again within what the
 // PDBs allow. That attempt comes second, because it hands out the allowed evictions beforehand and so misses plans too.
 // Each has steps of its own, or a long first pass would cost an outage.
-func (v *revision) planGang(ctx context.Context, c *Cluster, g *Gang, planner Planner) (*GangResult, error) {
+func (v *revision) planGang(ctx context.Context, c *Cluster, g *Gang, planner plannerSettings) (*GangResult, error) {
 	r, err := v.pass.preemptGroupOnce(ctx, c, g, planner, newGangEffort())
-	mayMisjudge := !isBestPlacement(planner) && c.budgets.count() > 0 && v.pass.Budgets != BudgetsRespected
+	mayMisjudge := !planner.seeksBest && c.budgets.count() > 0 && v.pass.Budgets != BudgetsRespected
 	if err != nil || !mayMisjudge || r.Outcome != OutcomePreempt || v.accepts(r.candidate()) {
 		return r, err
 	}

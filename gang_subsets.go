@@ -21,7 +21,7 @@ const maxOptionalForAllSubsets = 5
 
 // decideForSubsets returns the best plan of a subset to which more nominees yield than to the whole gang. If there is none,
 // it returns the refusal of the whole gang.
-func (q *gangQuery) decideForSubsets(refusal *gangPlan, planner Planner) (*GangResult, error) {
+func (q *gangQuery) decideForSubsets(refusal *gangPlan) (*GangResult, error) {
 	g, c := q.gang, q.cluster
 	if g.minCount() == len(g.Members) || len(c.queues.list) == 0 || len(c.nominations) == 0 {
 		return q.unhelpful(refusal)
@@ -35,7 +35,7 @@ func (q *gangQuery) decideForSubsets(refusal *gangPlan, planner Planner) (*GangR
 		if best != nil && len(subset.Members) < len(best.Assignments) {
 			break
 		}
-		r, err := q.preemptGroupOnce(q.ctx, c, subset, planner, q.effort)
+		r, err := q.preemptGroupOnce(q.ctx, c, subset, q.plannerSettings, q.effort)
 		if best != nil && q.endsEarly(err) {
 			proved = false
 			break
