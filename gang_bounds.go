@@ -27,7 +27,7 @@ func refuseByCapacity(in attemptInput) (finding, error) {
 	if b := t.plan.OverLimit(); !t.canFix(b) {
 		return finding{plan: in.refusal(t.breachStatus(b)), proved: true}, t.Err()
 	}
-	if !in.sorted.resources || len(in.domains) == 0 {
+	if !in.filterSet.resources || len(in.domains) == 0 {
 		return finding{}, nil
 	}
 	sums := in.newGangSums()
@@ -64,7 +64,7 @@ func (q *gangQuery) provedRefusal(member int, reason string) (finding, error) {
 	t.classifyQueues()
 	step := memberStep{query: q, steps: &q.effort[memberSteps], member: member, placed: make([]*Node, len(q.gang.Members))}
 	var err error
-	if step.prepared, err = q.sorted.prepareBeside(q.gang.Members[member], q.cluster, nil); err != nil {
+	if step.prepared, err = q.filterSet.prepareBeside(q.gang.Members[member], q.cluster, nil); err != nil {
 		return finding{}, err
 	}
 	var nodes []int
@@ -90,8 +90,8 @@ func (q *gangQuery) refusalBecauseOf(member int, status Status) *gangPlan {
 	if member < q.gang.Required {
 		others = reasonRequiredMember
 	}
-	for i, kind := range q.sorted.alike {
-		if kind != q.sorted.alike[member] {
+	for i, kind := range q.filterSet.kindOf {
+		if kind != q.filterSet.kindOf[member] {
 			p.reasons[i] = others
 		}
 	}
@@ -143,7 +143,7 @@ type shortage struct {
 
 func (q *gangQuery) newGangSums() *gangSums {
 	e, everybody := q.cluster.engine, &Pod{Requests: Resources{}}
-	kinds := listByFirst(q.sorted.alike)
+	kinds := q.filterSet.membersByKind()
 	for _, kind := range kinds {
 		for name, amount := range q.gang.Members[kind[0]].Requests {
 			everybody.Requests[name] = max(everybody.Requests[name], amount)
@@ -210,7 +210,7 @@ func (s *gangSums) addNode(node int) {
 			continue
 		}
 		// A filter that fails counts as feasible here, so that a later attempt reports the error.
-		if rejected, err := s.sorted.rejects(kind.members[0], c.nodes[node]); !rejected || err != nil {
+		if rejected, err := s.filterSet.rejects(kind.members[0], c.nodes[node]); !rejected || err != nil {
 			kind.places, useful = kind.places+places, true
 		}
 	}
@@ -268,7 +268,7 @@ func (s *gangSums) tightestPDB(item boundItem) *PodDisruptionBudget {
 }
 
 // usableSupply returns how much of a supply a plan can use. Only the last victim may take a borrowing queue
-// below its guarantee, and a respected PDB allows only so many evictions.
+// below its guarantee, and a respected PDB limits its evictions.
 func (s *gangSums) usableSupply(x *supply) int64 {
 	var guaranteed, protected int64
 	for queue, h := range x.borrowed {

@@ -22,7 +22,7 @@ type share struct {
 	refs    []int32 // residents evicted
 }
 
-// distribute spreads so many members over the nodes at the least cost, with
+// distribute spreads the first size members over the nodes at the least cost, with
 // no pod evicted of a priority above top: the members in their order to the nodes
 // in theirs.
 func (s *gangSearch) distribute(p *gangPlan, size int, top int64) {
@@ -86,7 +86,7 @@ func (s *gangSearch) shares(p *gangPlan, size int, top int64) [][]*share {
 	return slices.DeleteFunc(byNode, func(of []*share) bool { return len(of) == 0 })
 }
 
-// shareBound is what so many members cost at least on a node, by its index among
+// shareBound is what a number of members costs at least on a node, by its index among
 // those searched.
 type shareBound struct {
 	node int
@@ -154,7 +154,7 @@ func (s *gangSearch) leastSum(top int64) int64 {
 	return total
 }
 
-// share returns so many members on a node at their cheapest.
+// share returns the cheapest victims for a number of members on a node.
 func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	// Once the context has ended a share is what can be had without a search, and the
 	// plan is no longer exact.
@@ -286,7 +286,7 @@ func (g *evictable) Swap(i, j int) {
 	g.sizes[i], g.sizes[j] = g.sizes[j], g.sizes[i]
 }
 
-// missing is what the node lacks for so many members once the forced and the terminating are gone.
+// missing is what the node lacks for the members once the forced and the terminating are gone.
 func (g *evictable) missing(s *gangSearch, n *gangNode, members int) []int64 {
 	g.lack = g.lack[:0]
 	for j, d := range s.demands {

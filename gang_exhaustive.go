@@ -52,7 +52,7 @@ func (q *gangQuery) exhaustive(d domain, steps *allowance) (*gangPlan, error) {
 		t.classifyQueuesForEveryClaim() // a skipped claim could hide the best plan
 		room.members = members
 		s := &reclaim.Search{
-			Plan: t.plan, Cluster: t, FitTest: tenantFitTest{t, room}, Nearby: t.Pool(quota.None), Monotone: q.sorted.local,
+			Plan: t.plan, Cluster: t, FitTest: tenantFitTest{t, room}, Nearby: t.Pool(quota.None), Monotone: q.filterSet.local,
 			Compare: score.Plan.Compare, Steps: smallClusterSteps, Result: best,
 		}
 		s.Run()
@@ -100,12 +100,11 @@ func (q *gangQuery) forEachMemberSubset(chosen []int, from, count int, try func(
 	if len(chosen) == count {
 		return try(chosen)
 	}
-	kinds := q.sorted.kinds
-	for i := from; i+count-len(chosen) <= len(kinds); i++ {
+	for i := from; i+count-len(chosen) <= len(q.gang.Members); i++ {
 		passedOver := false
 		for j := q.gang.Required; j < i && !passedOver; j++ {
 			_, taken := slices.BinarySearch(chosen, j)
-			passedOver = kinds[j] == kinds[i] && !taken
+			passedOver = q.filterSet.interchangeable(i, j) && !taken
 		}
 		if !passedOver {
 			if err := q.forEachMemberSubset(append(chosen, i), i+1, count, try); err != nil {
@@ -138,12 +137,12 @@ type kindTest struct {
 func (a *anyPlacement) begin() error {
 	q := a.q
 	a.nodes, a.tests = make([]*Node, len(q.gang.Members)), make(map[*Node][]kindTest)
-	if !q.sorted.local {
+	if !q.filterSet.local {
 		return nil
 	}
-	for _, members := range q.sorted.byKind() {
+	for _, members := range q.filterSet.membersByKind() {
 		m := q.gang.Members[members[0]]
-		prepared, err := q.sorted.prepareBeside(m, q.cluster, nil)
+		prepared, err := q.filterSet.prepareBeside(m, q.cluster, nil)
 		if err != nil {
 			return err
 		}
@@ -218,8 +217,8 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 	if len(members) == 0 {
 		return true, nil
 	}
-	i, kinds := members[0], a.q.sorted.kinds
-	alikeToTheEnd := !slices.ContainsFunc(members, func(j int) bool { return kinds[j] != kinds[i] })
+	i, filters := members[0], a.q.filterSet
+	alikeToTheEnd := !slices.ContainsFunc(members, func(j int) bool { return !filters.interchangeable(i, j) })
 	for k, n := range a.domain.nodes[from:] {
 		if takes, err := a.takes(i, n); err != nil {
 			return false, err
@@ -229,7 +228,7 @@ func (a *anyPlacement) place(members []int, from int) (bool, error) {
 
 		// Members of one kind may change places, so they take the nodes in order.
 		next, m := 0, a.q.gang.Members[i]
-		if len(members) > 1 && kinds[members[1]] == kinds[i] {
+		if len(members) > 1 && filters.interchangeable(i, members[1]) {
 			next = from + k
 		}
 		a.nodes[i] = n
@@ -262,9 +261,9 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	if err := q.ctx.Err(); err != nil {
 		return false, context.Cause(q.ctx)
 	}
-	if q.sorted.local {
+	if q.filterSet.local {
 		tests := a.tests[n]
-		ofKind := func(t kindTest) bool { return t.kind == q.sorted.kinds[member] }
+		ofKind := func(t kindTest) bool { return t.kind == q.filterSet.kindOf[member] }
 		return tests[slices.IndexFunc(tests, ofKind)].passes()
 	}
 	a.steps -= stepsToPrepare

@@ -56,7 +56,7 @@ func (q *gangQuery) preemptOn(clone *gangClone, member *Pod) (*Result, error) {
 		Compare: q.Compare, Budgets: q.Budgets, Pack: q.Pack,
 		AnyPriority: q.AnyPriority || alone.Priority < q.gang.Priority,
 		Eligible:    func(_ *Pod, v *Victim, _ *Node) bool { return clone.originals[v.Pods[0]] == nil && q.mayEvict(v) },
-		Filters: replaceOwn(q.sorted.present, func(f Filter) Filter {
+		Filters: replaceOwn(q.filterSet.present, func(f Filter) Filter {
 			if isTopologyFilter(f) {
 				return f
 			}
@@ -131,7 +131,7 @@ type memberFilter struct {
 func (f memberFilter) Prepare(*Pod, View) (Prepared, error) {
 	p, err := f.Filter.Prepare(f.member, f.view)
 	if _, onNode := p.(NodeOnlyFilter); onNode || p == nil || err != nil {
-		return p, f.record("prepare", nil, err) // findAlike has asked the node filters about every node
+		return p, f.record("prepare", nil, err) // findKinds has asked the node filters about every node
 	}
 	return memberPrepared{p, f}, nil
 }

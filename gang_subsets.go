@@ -86,7 +86,7 @@ func (q *gangQuery) subsetsToTry() (subsets []*Gang, all bool, err error) {
 // needs them to differ, and the required members to have such a claim with one of them.
 func (q *gangQuery) otherMinimumMayDisplaceMore() bool {
 	required := q.gang.Required
-	return !q.optionalAlike() && slices.ContainsFunc(listByFirst(q.sorted.alike), func(kind []int) bool {
+	return !q.optionalAlike() && slices.ContainsFunc(q.filterSet.membersByKind(), func(kind []int) bool {
 		last := kind[len(kind)-1]
 		return last >= required && q.displacesMore(q.subsetOf(append(upTo(required), last)))
 	})
@@ -104,7 +104,7 @@ func (q *gangQuery) subsetOf(members []int) *Gang {
 
 // displacesMore reports whether a nominee that holds its place against the whole gang yields to a subset.
 func (q *gangQuery) displacesMore(subset *Gang) bool {
-	holds := func(p *Pod) bool { return !q.tenancy().verdicts[p] && !q.sorted.isMember(p) }
+	holds := func(p *Pod) bool { return !q.tenancy().verdicts[p] && !q.filterSet.isMember(p) }
 	return slices.ContainsFunc(q.newTenancy(q.ctx, q.cluster, subset).yielding, holds)
 }
 
@@ -120,6 +120,6 @@ func (q *gangQuery) asWholeGang(r *GangResult) *GangResult {
 		}
 	}
 	r.Gang, r.Assignments = q.gang, assignments
-	r.ClearNominations = append(slices.DeleteFunc(r.ClearNominations, q.sorted.isMember), q.unplacedNominatedMembers(p)...)
+	r.ClearNominations = append(slices.DeleteFunc(r.ClearNominations, q.filterSet.isMember), q.unplacedNominatedMembers(p)...)
 	return r
 }
