@@ -46,15 +46,20 @@ func newSmallCase(r *rand.Rand, nodes int) *smallCase {
 	}
 	x.varyGang(r)
 	if oneIn(r, 3) {
-		x.addQueues(r)
+		x.addQueues(r.Int64N(3 * int64(nodes)))
 	}
 	x.evaluator.Budgets = oneOf(r, preemption.BudgetsAsUpstream, preemption.BudgetsExact, preemption.BudgetsRespected)
 	return x
 }
 
-func (x *smallCase) addNode(r *rand.Rand, i int) {
+func smallNode(i int) *preemption.Node {
 	n := &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{"gpu": 4, preemption.PodCount: 110}}
 	n.Labels = map[string]string{"host": n.Name, "rack": fmt.Sprint(i / 2), "zone": fmt.Sprint(i / 2 % 2)}
+	return n
+}
+
+func (x *smallCase) addNode(r *rand.Rand, i int) {
+	n := smallNode(i)
 	x.state.Nodes = append(x.state.Nodes, n)
 	for _, gpus := range oneOf(r, []int64{4}, []int64{2, 2}, []int64{2, 1, 1}, []int64{3, 1}, []int64{2, 1}, []int64{1}) {
 		name := fmt.Sprint("p", len(x.state.Pods))
@@ -86,10 +91,9 @@ func (x *smallCase) varyGang(r *rand.Rand) {
 	}
 }
 
-// addQueues lets the running pods borrow from the gang's queue.
-func (x *smallCase) addQueues(r *rand.Rand) {
+// addQueues lets the running pods borrow from the gang's queue what exceeds their own guarantee.
+func (x *smallCase) addQueues(guaranteed int64) {
 	gpus := 4 * int64(len(x.state.Nodes))
-	guaranteed := r.Int64N(gpus * 3 / 4)
 	x.state.Queues = []*preemption.Queue{
 		{Name: "ml", Guarantee: preemption.Resources{"gpu": gpus - guaranteed}},
 		{Name: "other", Guarantee: preemption.Resources{"gpu": guaranteed}},
@@ -172,15 +176,16 @@ var (
 	idleFilter = preemption.PodsFilter("Idle", true, func(*preemption.Pod, *preemption.Node, []*preemption.Pod) preemption.Status {
 		return preemption.Status{}
 	})
+	// pickyFilter tells equal members apart: those with an even number avoid log, and the others web.
+	pickyFilter = preemption.PodsFilter("Picky", true, func(m *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) preemption.Status {
+		return refusedIf(runs(pods, []string{"log", "web"}[m.Name[len(m.Name)-1]%2]))
+	})
 	customFilters = []preemption.Filter{
 		idleFilter,
 		preemption.PodsFilter("NoLogs", true, func(_ *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) preemption.Status {
 			return refusedIf(runs(pods, "log"))
 		}),
-		// This one tells equal members apart by their names.
-		preemption.PodsFilter("Picky", true, func(m *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) preemption.Status {
-			return refusedIf(runs(pods, []string{"log", "web"}[m.Name[len(m.Name)-1]%2]))
-		}),
+		pickyFilter,
 		preemption.PodsFilter("NotMonotone", false, world.OddCompany),
 	}
 )
