@@ -27,7 +27,8 @@ func (s *service) labels() map[string]string {
 	return s.pdb.Selector.MatchLabels
 }
 
-// addRunning keeps the PDB up to date, because the library never changes it.
+// addRunning keeps the PDB up to date, because the library never changes it. Disrupted is not needed here,
+// because terminating jobs are never listed as victims.
 func (s *service) addRunning(tasks int) {
 	if s != nil {
 		s.running += tasks
