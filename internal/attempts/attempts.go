@@ -6,7 +6,7 @@ import "context"
 // A Hook names attempts as gang_strategy.go does.
 type Hook struct {
 	Skip   string
-	Winner string // it made the plan of the latest pass, or proved or explained its refusal
+	Winner string // it made the plan of the latest pass or subset, or proved or explained its refusal
 }
 
 type key struct{}
