@@ -38,10 +38,15 @@ func (s *Search) Minimize() {
 
 // reprievable returns the evictions that no other member depends on.
 func (s *Search) reprievable() []*Eviction {
-	added := slices.Clone(s.Plan.Evictions[s.Plan.commonPrefix(s.settled):])
-	return slices.DeleteFunc(added, func(e *Eviction) bool {
-		return slices.ContainsFunc(s.settled, func(old *Eviction) bool { return old == e || e.Ends() && old.Group == e.Group })
-	})
+	list := slices.Clone(s.Plan.Evictions)
+	if len(s.settled) == 0 {
+		return list
+	}
+	settled, groups := make(map[*Eviction]bool, len(s.settled)), make(map[*Group]bool)
+	for _, e := range s.settled {
+		settled[e], groups[e.Group] = true, true
+	}
+	return slices.DeleteFunc(list, func(e *Eviction) bool { return settled[e] || e.Ends() && groups[e.Group] })
 }
 
 // shrink looks for single pods of a group that are enough in the place of its end, and evicts them.
