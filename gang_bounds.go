@@ -44,11 +44,24 @@ func refuseByCapacity(in attemptInput) (finding, error) {
 	return in.provedRefusal(nearest.member, nearest.reason)
 }
 
+// withEnoughCapacity leaves out the domains whose sums prove that the gang cannot start there.
+func (q *gangQuery) withEnoughCapacity(domains []domain) []domain {
+	if len(domains) < 2 || !q.filterSet.resources || !q.minimumRequestsEveryResource() {
+		return domains
+	}
+	q.collectPossibleVictims()
+	sums := q.newGangSums()
+	return keep(domains, func(d domain) bool {
+		short, _ := sums.shortageIn(d) // if the context has ended, the caller notices that next
+		return short == nil
+	})
+}
+
 // collectPossibleVictims requests the least quota that the gang can start with, and classifies the queues
 // so that every pod which some plan could evict is a potential victim. More members only make a
 // claim harder, so no plan for more of them has other victims.
 func (q *gangQuery) collectPossibleVictims() {
-	t, least := q.tenancy(), q.leastQuota()
+	t, least := q.beginPlan(), q.leastQuota()
 	t.plan.Request(least, +1)
 	t.classifyQueuesForEveryClaim()
 	earnable := slices.DeleteFunc(slices.Clone(t.plan.Earnable()), func(b reclaim.Breach) bool { return !t.canFix(b) })
