@@ -29,9 +29,22 @@ const exhaustiveSteps = 30_000_000
 // permutes one placement.
 const stepsToPrepare = 2_000
 
-// tryAllPlans is the attempt for a small cluster with tenants.
+// tryAllPlans is the attempt for a small cluster with tenants. Under a custom filter no members are interchangeable,
+// which multiplies the work. So the best plan without that filter is tried first.
 func tryAllPlans(in attemptInput) (finding, error) {
-	return findingOf(in.inBestDomain(in.domains, func(d domain, _ *gangPlan) (*gangPlan, error) { return in.exhaustive(d, in.steps) }))
+	search := func(q *gangQuery) (*gangPlan, error) {
+		return q.inBestDomain(q.domains, func(d domain, _ *gangPlan) (*gangPlan, error) { return q.exhaustive(d, in.steps) })
+	}
+	if !in.filterSet.builtin && in.filterSet.withoutCustom.local {
+		unfiltered := *in.gangQuery
+		unfiltered.filterSet = in.filterSet.withoutCustom
+		if p, err := search(&unfiltered); err == nil && p.exact {
+			if p, err := in.unlessCustomRefuses(p); p != nil || err != nil {
+				return findingOf(p, err)
+			}
+		}
+	}
+	return findingOf(search(in.gangQuery))
 }
 
 // exhaustive goes through all plans: the most members first, for each set of members every set of
