@@ -13,7 +13,7 @@ import (
 //  2. Add the filter to DefaultFilters, its comment and the output of its example. Keep kube-scheduler's order; a
 //     rule that it lacks goes after NodeSelector.
 //  3. Run go test ./internal/suites/api -run TestEveryPodFieldIsConsidered. It names the four functions that list a
-//     pod's fields by hand, and says which need yours. OS belongs in alike and sameConstraints, and in the test's
+//     pod's fields by hand, and says which need yours. OS belongs in equalOnOneNode and sameConstraints, and in the test's
 //     leftOut for interchangeable and Pod.Clone.
 //  4. Convert the field in kube/stable/pod.go. kubectl keeps only the filters that a profile of kube-scheduler names,
 //     so add any other in scheduler/profile.go.
@@ -109,7 +109,7 @@ func namingTaint(preemptor *Pod, node *Node) Status {
 }
 
 // nodeRule returns a built-in filter of kube-scheduler's name that gives one
-// reason to refuse. It may read only the fields of a pod that alike compares.
+// reason to refuse. It may read only the fields of a pod that equalOnOneNode compares.
 func nodeRule(name, reason string, refuses func(preemptor *Pod, node *Node) bool) nodeFilter {
 	refusal := Status{Unresolvable, name, []string{reason}}
 	return nodeFilter{name: name, builtin: true, answer: func(preemptor *Pod, node *Node) Status {
