@@ -5,6 +5,7 @@ import (
 	"errors"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 )
@@ -37,7 +38,10 @@ func TestForEachStops(t *testing.T) {
 				cancel(cause)
 			}
 			var calls atomic.Int32
+			var counting sync.Mutex // or other workers would go on between the count and the cancellation
 			err := ForEach(ctx, 1000, workers, func(int) {
+				counting.Lock()
+				defer counting.Unlock()
 				if calls.Add(1) == after {
 					cancel(cause)
 				}
