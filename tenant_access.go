@@ -34,6 +34,21 @@ func (t *tenancy) accessTo(id, priority int32, leaving bool) reclaim.Access {
 	return t.plan.Access(q, governed, priority < t.priority)
 }
 
+// A unitAccess is the easiest access to any pod of a unit, and whether one of them is terminating.
+type unitAccess struct {
+	access  reclaim.Access
+	leaving bool
+}
+
+func (t *tenancy) accessToUnit(u *groupUnit, priority int32) unitAccess {
+	whole := unitAccess{access: reclaim.Barred}
+	for _, id := range u.members {
+		leaving := t.cluster.isLeaving(id)
+		whole = unitAccess{min(whole.access, t.accessTo(id, priority, leaving)), whole.leaving || leaving}
+	}
+	return whole
+}
+
 // queueAllowsEviction reports whether the rules for a bound pod's queue let it be a victim, if its priority
 // is low enough.
 func (t *tenancy) queueAllowsEviction(id int32) bool { return t.queueAllowsEvictionIf(id, true) }
