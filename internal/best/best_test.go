@@ -39,7 +39,7 @@ func drawProblem(t *rapid.T) *Problem {
 				}
 			}
 			if cover != nil {
-				u.Covers = append(u.Covers, cover)
+				u.Covers = append(u.Covers, Cover{cover, rapid.Int64Range(1, 3).Draw(t, "pods under these PDBs")})
 			}
 		}
 		p.Units = append(p.Units, u)
@@ -118,13 +118,15 @@ func brute(p *Problem, oracle func(uint) bool) (best []int, cost score.Score, fo
 			units = append(units, i)
 			x.Add(&p.Units[i].Cost)
 			for _, cover := range p.Units[i].Covers {
-				overdrawn := false
-				for _, b := range cover {
-					left[b]--
-					overdrawn = overdrawn || left[b] < 0
-				}
-				if overdrawn {
-					x.Violations++
+				for range cover.Pods {
+					overdrawn := false
+					for _, b := range cover.PDBs {
+						left[b]--
+						overdrawn = overdrawn || left[b] < 0
+					}
+					if overdrawn {
+						x.Violations++
+					}
 				}
 			}
 		}
@@ -333,8 +335,8 @@ func TestSuffixes(t *testing.T) {
 			musts, highest, lowest, reaches := 0, int64(math.MinInt64), int64(math.MaxInt64), true
 			for k := i; k < n; k++ {
 				u := &p.Units[k]
-				spent := slices.ContainsFunc(u.Covers, func(cover []int32) bool {
-					return slices.ContainsFunc(cover, func(b int32) bool { return p.Left[b] <= 0 })
+				spent := slices.ContainsFunc(u.Covers, func(cover Cover) bool {
+					return slices.ContainsFunc(cover.PDBs, func(b int32) bool { return p.Left[b] <= 0 })
 				})
 				for d, a := range p.amounts(k) {
 					total[d] += a

@@ -147,7 +147,7 @@ func budgeted(p *Problem, respect bool) *Problem {
 			}
 		}
 		if cover != nil {
-			p.Units[i].Covers = [][]int32{cover}
+			p.Units[i].Covers = []Cover{{cover, 1}}
 		}
 	}
 	return p

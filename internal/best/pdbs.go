@@ -30,12 +30,12 @@ func (s *Solver) PDBsAllow(p *Problem) bool {
 func (p *Problem) offerOf(u *Unit, amount int64) pdbbound.Offer {
 	o := pdbbound.Offer{Amount: amount}
 	for _, cover := range u.Covers {
-		for _, pdb := range cover {
+		for _, pdb := range cover.PDBs {
 			switch {
 			case o.Charges == 0 || p.Left[pdb] < o.Allowed:
-				o.PDB, o.Allowed, o.Charges = pdb, p.Left[pdb], 1
+				o.PDB, o.Allowed, o.Charges = pdb, p.Left[pdb], cover.Pods
 			case pdb == o.PDB:
-				o.Charges++
+				o.Charges += cover.Pods
 			}
 		}
 	}

@@ -13,7 +13,17 @@ func (t *Table) isSpent(x *resident) bool {
 
 // SpentUnit reports whether evicting a unit violates a budget whatever else is
 // evicted.
-func (t *Table) SpentUnit(u *Unit) bool { return slices.ContainsFunc(u.Covers, t.overdrawn) }
+func (t *Table) SpentUnit(u *Unit) bool {
+	return slices.ContainsFunc(u.runs, func(r coverRun) bool { return t.overdrawn(r.cover) })
+}
+
+// ExceedsPDBs reports whether PDBs cover a unit, and every run of its pods is more than they allow.
+func (t *Table) ExceedsPDBs(u *Unit) bool {
+	allowed := func(r coverRun) bool {
+		return !slices.ContainsFunc(t.covers[r.cover], func(b int32) bool { return t.budgets[b] < r.pods })
+	}
+	return len(u.runs) > 0 && !slices.ContainsFunc(u.runs, allowed)
+}
 
 // Unit returns what a unit costs, by its number. It must not be modified.
 func (t *Table) Unit(number int32) *Unit { return &t.units[number] }
@@ -25,6 +35,7 @@ func (t *Table) Units() []Unit { return t.units }
 // whether residents that are shares of it count otherwise now; the nodes that they
 // are on are the caller's to touch.
 func (t *Table) SetUnit(number int32, u Unit) (stale bool) {
+	u.runs = runsOf(u.Covers)
 	if int(number) == len(t.units) {
 		t.units = append(t.units, u)
 		return false
