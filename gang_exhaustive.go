@@ -282,7 +282,7 @@ func (a *anyPlacement) takes(member int, n *Node) (bool, error) {
 	a.steps -= stepsToPrepare
 	a.allowance.add(1, stepsPerFilterRun)
 	a.nodes[member] = n
-	test, err := q.startRun(member, a.nodes, a.gone)
+	test, err := q.newRunStarter().start(member, a.nodes, a.gone)
 	a.nodes[member] = nil
 	if err != nil {
 		return false, err
