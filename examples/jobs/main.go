@@ -1,5 +1,8 @@
-// Jobs is a small batch scheduler with its own types, and without a Cluster. It evicts jobs whole, and preempts
-// for single tasks and for gangs. Read scheduler.go first, and then preempt.go, which calls the library.
+// Jobs chooses victims for a scheduler that has its own placement and queue. It evicts jobs whole, for single tasks
+// and for gangs. The decision is in preempt.go, and dryrun.go stands for your placement.
+//
+// docs/writing-a-scheduler.md has the steps before and after a decision. To start a new scheduler, copy
+// examples/jobqueue instead, which takes them all.
 package main
 
 import (
@@ -12,64 +15,60 @@ import (
 )
 
 func main() {
-	singleTasks()
-	gangs()
-}
-
-func singleTasks() {
-	fmt.Println("Racks a, b and c each have two machines of 8 GPUs.")
-	s := &scheduler{racks: []domain{rack("a"), rack("b"), rack("c")}, budgetPolicy: preemption.BudgetsRespected}
-	search, err := newService("search", 2)
-	if err != nil {
+	a, b, c := rack("a"), rack("b"), rack("c")
+	search := gpuJob("search", 1, 2, 8)
+	search.pdb = &preemption.PodDisruptionBudget{Name: "search", Allowed: 1} // too few for a job of two tasks
+	search.pdb.Selector = &preemption.Selector{MatchLabels: map[string]string{"service": "search"}}
+	if err := search.pdb.Selector.Validate(); err != nil { // the library ignores such a PDB
 		log.Fatal(err)
 	}
-	search1, search2 := gpuJob("search-1", 10, 2, 8), gpuJob("search-2", 20, 2, 8)
-	search1.service, search2.service = search, search
-	show(s, search1, search2, gpuJob("render", 30, 2, 8))
+	search.start(a, time.Now())
+	gpuJob("sweep", 10, 2, 6).start(b, time.Now())
+	gpuJob("logs", 5, 2, 2).start(b, time.Now())
+	gpuJob("render", 30, 2, 8).start(c, time.Now())
 
-	fmt.Println("\nA single task evicts a whole job. A PDB keeps 2 of the 4 search tasks running.")
-	show(s, gpuJob("debug", 100, 1, 8))
-	fmt.Println("The next task shares the freed room. The third finds the PDB spent, and spares search-2.")
-	show(s, gpuJob("test", 100, 1, 8), gpuJob("notebook", 100, 1, 8))
+	show(gpuJob("debug", 100, 1, 2), slices.Collect(slices.Chunk(slices.Concat(a, b, c), 1)))
+	show(gpuJob("train", 100, 4, 3), [][]*machine{a, b, c})
 }
 
-func gangs() {
-	fmt.Println("\nThe same racks start afresh. A gang that fits evicts nobody.")
-	s := &scheduler{racks: []domain{rack("a"), rack("b"), rack("c")}, budgetPolicy: preemption.BudgetsRespected}
-	sweep := gpuJob("sweep", 10, 2, 6)
-	show(s, gpuJob("render", 30, 2, 8), sweep, gpuJob("logs", 5, 2, 2), gpuJob("index", 20, 2, 8))
-
-	fmt.Println("\nTwo gangs arrive together. The first takes the cheapest rack, and holds its room.")
-	train, tune := gpuJob("train", 100, 4, 3), gpuJob("tune", 100, 2, 6)
-	show(s, train, tune)
-	fmt.Println("Now sweep is gone, but index is still terminating.")
-	sweep.release()
-	show(s, train, tune)
+// start runs task i on machines[i]. The victim has all the job's tasks, also in the case of a domain that has only
+// some. Otherwise the PDBs and PickOneNode would count too few.
+func (j *job) start(machines []*machine, now time.Time) {
+	var pods []*preemption.Pod
+	var nodes []*preemption.Node
+	for i, m := range machines {
+		name := fmt.Sprint(j.name, "-", i)
+		p := &preemption.Pod{Name: name, UID: name, Priority: j.priority, Start: now, Object: j.tasks[i]}
+		if j.pdb != nil {
+			p.Namespace, p.Labels = j.pdb.Namespace, j.pdb.Selector.MatchLabels
+		}
+		pods, nodes = append(pods, p), append(nodes, m.node)
+		m.free = m.free.minus(j.tasks[i])
+		m.jobs = append(m.jobs, j)
+	}
+	j.victim = preemption.NewGroupVictim(j.name, pods, nodes)
 }
 
-func rack(name string) domain {
-	return domain{
-		{node: &preemption.Node{Name: name + "1"}, capacity: resources{gpus: 8}},
-		{node: &preemption.Node{Name: name + "2"}, capacity: resources{gpus: 8}},
+func (m *machine) String() string { return m.node.Name }
+
+func rack(name string) []*machine {
+	return []*machine{
+		{node: &preemption.Node{Name: name + "1"}, free: resources{gpus: 8}},
+		{node: &preemption.Node{Name: name + "2"}, free: resources{gpus: 8}},
 	}
 }
 
 func gpuJob(name string, priority int32, tasks int, gpusEach int64) *job {
-	return newJob(name, priority, slices.Repeat([]resources{{gpus: gpusEach}}, tasks)...)
+	return &job{name: name, priority: priority, tasks: slices.Repeat([]resources{{gpus: gpusEach}}, tasks)}
 }
 
-// show schedules the jobs in turn, and prints each decision.
-func show(s *scheduler, jobs ...*job) {
-	for _, j := range jobs {
-		victims, err := s.schedule(j, time.Now())
-		if err != nil {
-			log.Fatal(err)
-		}
-		fmt.Printf("  %-8s  priority %3d  %d x %d GPUs  %s on %v",
-			j.name, j.priority, len(j.tasks), j.tasks[0].needs[gpus], j.state, j.machines)
-		for _, v := range victims {
-			fmt.Printf(", evicts %s from %v", v.name, v.machines)
-		}
-		fmt.Println()
+func show(j *job, domains [][]*machine) {
+	p, err := preempt(j, domains)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Printf("%s needs %d x %d GPUs, and gets %v\n", j.name, len(j.tasks), j.tasks[0].gpus, p.machines)
+	for _, v := range p.victims {
+		fmt.Printf("  evict all %d tasks of %s\n", len(v.Pods), v.Group)
 	}
 }

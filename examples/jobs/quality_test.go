@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"testing"
-	"time"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/cases"
@@ -16,40 +15,34 @@ func TestQualityOnProvedCases(t *testing.T) {
 	all := slices.DeleteFunc(cases.Read(t, "../../testdata/gpu-gangs.jsonl.gz"), func(x *cases.Case) bool {
 		return len(x.Queues) > 0 || len(x.Preemptor.Members) == 1
 	})
-	for policy, want := range map[preemption.BudgetPolicy]count{
-		preemption.BudgetsExact:     {168, 112, 0},
-		preemption.BudgetsRespected: {164, 110, 1},
-	} {
-		var got count
-		for _, x := range all {
-			w, gang := loadCase(t, x, policy)
-			victims, err := w.schedule(gang, time.Time{})
-			if err != nil {
-				t.Fatal(err)
+	var got count
+	for _, x := range all {
+		w, racks, gang := loadCase(x)
+		p := mustPreempt(t, gang, racks)
+		best := harmOf(x, func(pod *cases.Pod) bool { return slices.Contains(x.Best.Victims[0], pod.Name) })
+		if x.Best.Members() == 0 || best.violations > 0 {
+			if p.machines != nil {
+				t.Errorf("%s: the gang gets %v, but no legal plan exists", x.Name, p.machines)
 			}
-			w.checkRoom(t)
-			best := harmOf(x, func(p *cases.Pod) bool { return slices.Contains(x.Best.Victims[0], p.Name) })
-			ours := harmOf(x, func(p *cases.Pod) bool { return hasJob(victims, &job{name: jobName(p)}) })
-			if x.Best.Members() == 0 || policy == preemption.BudgetsRespected && best.violations > 0 {
-				if gang.state != pending {
-					t.Errorf("%s: the gang is %s, but no legal plan exists", x.Name, gang.state)
-				}
-				continue
-			}
-			got.solvable++
-			switch {
-			case gang.state == pending:
-				got.missed++
-			case ours == best:
-				got.optimal++
-			case cmp.Or(ours.violations-best.violations, ours.topPriority-best.topPriority, ours.pods-best.pods) < 0:
-				t.Errorf("%s: %+v beats the proved %+v", x.Name, ours, best)
-			}
+			continue
 		}
-		t.Logf("%v: %+v", policy, got)
-		if got != want {
-			t.Errorf("%v: %+v, want %+v", policy, got, want)
+		got.solvable++
+		if p.machines == nil {
+			got.missed++
+			continue
 		}
+		w.checkLegal(t, gang, racks, p)
+		ours := harmOf(x, func(pod *cases.Pod) bool { return slices.Contains(jobNames(p.victims), jobName(pod)) })
+		switch {
+		case ours == best:
+			got.optimal++
+		case cmp.Or(ours.topPriority-best.topPriority, ours.pods-best.pods) < 0:
+			t.Errorf("%s: %+v beats the proved %+v", x.Name, ours, best)
+		}
+	}
+	t.Logf("%+v", got)
+	if want := (count{164, 110, 1}); got != want {
+		t.Errorf("%+v, want %+v", got, want)
 	}
 }
 
@@ -77,48 +70,43 @@ func amounts(r preemption.Resources) resources {
 	return resources{gpus: r["gpu"], cpus: r["cpu"], memory: r["memory"]}
 }
 
-// loadCase returns the case's cluster and its pending gang.
-func loadCase(t *testing.T, x *cases.Case, policy preemption.BudgetPolicy) (*world, *job) {
-	w := newWorld(policy)
-	var racks []string
+// loadCase returns the case's cluster, its racks and its pending gang.
+func loadCase(x *cases.Case) (w *world, racks [][]*machine, gang *job) {
+	w = new(world)
+	var labels []string
 	machines := make(map[string]*machine)
 	for _, n := range x.Nodes {
-		rack := n.Labels[x.Preemptor.Within]
-		if !slices.Contains(racks, rack) {
-			racks = append(racks, rack)
+		label := n.Labels[x.Preemptor.Within]
+		if !slices.Contains(labels, label) {
+			labels, racks = append(labels, label), append(racks, nil)
 		}
-		machines[n.Name] = w.addMachine(slices.Index(racks, rack), n.Name, amounts(n.Cap))
+		machines[n.Name] = w.addMachine(amounts(n.Cap))
+		i := slices.Index(labels, label)
+		racks[i] = append(racks[i], machines[n.Name])
 	}
-	members, covered := make(map[string][]*cases.Pod), make(map[string]int)
+	members := make(map[string][]*cases.Pod)
 	for _, p := range x.Pods {
 		members[jobName(p)] = append(members[jobName(p)], p)
-		covered[p.Budget]++
 	}
-	services := make(map[string]*service)
+	pdbs := make(map[string]*preemption.PodDisruptionBudget)
 	for _, b := range x.Budgets {
-		services[b.Name] = w.addService(t, b.Name, covered[b.Name]-int(b.Allowed))
+		pdbs[b.Name] = w.addPDB(b.Allowed)
 	}
 	for _, first := range x.Pods {
 		pods := members[jobName(first)]
 		if first != pods[0] {
 			continue
 		}
-		j := newJob(jobName(first), first.Priority)
-		j.service = services[first.Budget]
+		j := &job{name: jobName(first), priority: first.Priority, pdb: pdbs[first.Budget]}
 		var on []*machine
 		for _, p := range pods {
-			j.tasks = append(j.tasks, &task{j, amounts(p.Req)})
-			on = append(on, machines[p.Node])
+			j.tasks, on = append(j.tasks, amounts(p.Req)), append(on, machines[p.Node])
 		}
-		j.reserve(on)
-		j.start(time.Unix(first.Start, 0))
-		w.jobs = append(w.jobs, j)
+		w.run(j, on, first.Start)
 	}
-	var needs []resources
+	gang = &job{name: x.Name, priority: x.Preemptor.Priority}
 	for _, p := range slices.Backward(x.Gang().Members) { // the case lists its small launcher first
-		needs = append(needs, amounts(p.Requests))
+		gang.tasks = append(gang.tasks, amounts(p.Requests))
 	}
-	gang := newJob("gang", x.Preemptor.Priority, needs...)
-	w.jobs = append(w.jobs, gang)
-	return w, gang
+	return w, racks, gang
 }
