@@ -1,9 +1,13 @@
 package api_test
 
 import (
+	"errors"
+	"fmt"
 	"testing"
+	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // A selector spares every victim with a pod that it matches; a bad one spares none.
@@ -31,4 +35,60 @@ func TestSpareSelected(t *testing.T) {
 			t.Errorf("%v may go: %v, want %v", test.v.Pods, got, test.goes)
 		}
 	}
+}
+
+// This is the advice in the comment of NodeCase.Eligible. Three jobs fill the cluster, and the rule protects the
+// cheapest because of its last pod. So the second is evicted, and the rule's calls do not grow with the jobs.
+func TestRuleMayAnswerForAVictimsFirstNodeAlone(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	rule := preemption.EligibleIfAll(
+		preemption.SpareSelected(&preemption.Selector{MatchLabels: map[string]string{"keep": "true"}}),
+		preemption.SpareStuck(now, time.Minute),
+	)
+	countCalls := func(size int, queues []*preemption.Queue) (calls int) {
+		e := preemption.Evaluator{Eligible: func(p *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool {
+			if n != v.Nodes[0] {
+				return true
+			}
+			calls++
+			return rule(p, v, n)
+		}}
+		state := threeJobs(size)
+		state.Queues = queues
+		state.Pods[size-1].Labels = map[string]string{"keep": "true"}
+		c := fixture.NewCluster(t, state)
+		members := []*preemption.Pod{{Name: "a", Priority: 10}, {Name: "b", Priority: 10}}
+		gang := &preemption.Gang{Name: "gang", Priority: 10, Members: members}
+		one, errOne := e.Preempt(t.Context(), c, members[0])
+		given, errGiven := e.PreemptGroup(t.Context(), c, gang, preemption.GivenPlacement{})
+		best, errBest := e.PreemptGroup(t.Context(), c, gang, preemption.BestPlacement{})
+		if err := errors.Join(errOne, errGiven, errBest); err != nil {
+			t.Fatal(err)
+		}
+		for i, victims := range [][]*preemption.Victim{one.Victims, given.Victims, best.Victims} {
+			if len(victims) != 1 || victims[0].Group != "job-1" {
+				t.Errorf("decision %d beside jobs of %d with %d queues evicts %v, want job-1", i, size, len(queues), victims)
+			}
+		}
+		return calls
+	}
+	for _, queues := range [][]*preemption.Queue{nil, {{Name: "unused"}}} {
+		if small, large := countCalls(50, queues), countCalls(200, queues); large > small {
+			t.Errorf("with %d queues the rule runs %d times beside jobs of 50, but %d times beside jobs of 200", len(queues), small, large)
+		}
+	}
+}
+
+// threeJobs has atomic jobs of priorities 0, 1 and 2, each of whose pods fills a node.
+func threeJobs(size int) (s preemption.ClusterState) {
+	for priority := range int32(3) {
+		job := fmt.Sprint("job-", priority)
+		s.PodGroups = append(s.PodGroups, &preemption.PodGroup{Name: job, Priority: priority, DisruptionMode: preemption.DisruptAll})
+		for i := range size {
+			name := fmt.Sprint(job, "-", i)
+			s.Nodes = append(s.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.PodCount: 1}})
+			s.Pods = append(s.Pods, &preemption.Pod{Name: name, UID: name, NodeName: name, Group: job, Priority: priority})
+		}
+	}
+	return s
 }
