@@ -38,15 +38,12 @@ func GPUs(n int) preemption.Resources {
 func (s Site) State() (state preemption.ClusterState) {
 	random := rand.New(rand.NewPCG(s.Seed, 0))
 	for i := range s.Nodes {
-		name, rack := fmt.Sprint("n", i), i/s.NodesPerRack
-		n := &preemption.Node{Name: name, Allocatable: GPUs(8)}
-		n.Labels = map[string]string{"host": name, "rack": fmt.Sprint(rack), "zone": fmt.Sprint(rack % 3)}
-		n.Allocatable[preemption.PodCount] = 110
+		n := newNode(i, s.NodesPerRack)
 		state.Nodes = append(state.Nodes, n)
 		for _, requests := range s.fillNode(random) {
 			if random.IntN(100) >= s.Free {
 				pod := fmt.Sprint("p", len(state.Pods))
-				state.Pods = append(state.Pods, &preemption.Pod{Name: pod, UID: pod, NodeName: name, Requests: requests})
+				state.Pods = append(state.Pods, &preemption.Pod{Name: pod, UID: pod, NodeName: n.Name, Requests: requests})
 			}
 		}
 	}
@@ -60,6 +57,14 @@ func (s Site) State() (state preemption.ClusterState) {
 		state.Queues = queuesOf(state.Pods)
 	}
 	return state
+}
+
+func newNode(i, nodesPerRack int) *preemption.Node {
+	name, rack := fmt.Sprint("n", i), i/nodesPerRack
+	n := &preemption.Node{Name: name, Allocatable: GPUs(8)}
+	n.Labels = map[string]string{"host": name, "rack": fmt.Sprint(rack), "zone": fmt.Sprint(rack % 3)}
+	n.Allocatable[preemption.PodCount] = 110
+	return n
 }
 
 // fillNode returns the requests of pods that fill one node.
