@@ -41,7 +41,7 @@ func (e *Evaluator) awaitedBy(ctx context.Context, c *Cluster, preemptor *Pod) [
 // rejectsAfterMoves reports whether a node will still refuse a pod when the moves are done, as a cordoned one
 // will. Unmet pod affinity need not last, because a moved pod may come and meet it.
 func rejectsAfterMoves(status Status) bool {
-	return status.Code == Unresolvable && status.Filter != affinityUnmet.Filter
+	return status.Code == Unresolvable && !slices.Equal(status.Reasons, affinityUnmet.Reasons)
 }
 
 // waitForMoves returns the result of a preemptor that waits for marked pods, and nil for any other. It waits
