@@ -9,7 +9,7 @@ import (
 
 // preemptiontest.CheckGang would take minutes at these sizes. So this file checks the rules that apply in a site.
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -84,6 +84,17 @@ func checkVictims(t *testing.T, state preemption.ClusterState, r *preemption.Gan
 	for _, q := range state.Queues {
 		if cpu := largest[q.Name]; cpu > 0 && left[q.Name]+cpu <= q.Guarantee[preemption.CPU] {
 			t.Fatalf("queue %s loses pods that it has not borrowed", q.Name)
+		}
+	}
+}
+
+func checkEligible(t *testing.T, e preemption.Evaluator, r *preemption.GangResult) {
+	t.Helper()
+	for _, v := range r.Victims {
+		for _, n := range v.Nodes {
+			if e.Eligible != nil && !e.Eligible(r.Gang.Members[0], v, n) {
+				t.Fatalf("%s is evicted although Eligible spares it on %s", v, n.Name)
+			}
 		}
 	}
 }
