@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.com/preemption/internal/reclaim"
+	"example.com/preemption/internal/score"
 )
 
 // Is it certain that a gang has no plan? A pending gang asks again and again, and mostly there is
@@ -55,6 +56,25 @@ func (q *gangQuery) withEnoughCapacity(domains []domain) []domain {
 		short, _ := sums.shortageIn(d) // if the context has ended, the caller notices that next
 		return short == nil
 	})
+}
+
+// mayFitBelow reports false if the sums prove that victims below a priority cannot make room for all members.
+func (q *gangQuery) mayFitBelow(priority int64) bool {
+	if priority == score.Free.Top {
+		return false
+	}
+	q.collectPossibleVictims()
+	sums := q.newGangSums()
+	sums.needed, sums.bounds.top = len(q.gang.Members), priority-1
+	hasVictims := func(node int) bool {
+		sums.bounds.readNode(node)
+		return len(sums.bounds.items) > 0
+	}
+	enough := func(d domain) bool {
+		short, _ := sums.shortageIn(d) // if the context has ended, the caller notices that next
+		return short == nil || !q.filterSet.resources
+	}
+	return slices.ContainsFunc(upTo(len(q.cluster.nodes)), hasVictims) && slices.ContainsFunc(q.domains, enough)
 }
 
 // collectPossibleVictims requests the least quota that the gang can start with, and classifies the queues
@@ -132,6 +152,7 @@ type gangSums struct {
 	bounds *nodeBounds
 	kinds  []countedKind
 	others int     // members of the kinds that are not counted
+	needed int     // members
 	least  []int64 // what enough members request together
 
 	onNode, inDomain []supply
@@ -162,7 +183,7 @@ func (q *gangQuery) newGangSums() *gangSums {
 			everybody.Requests[name] = max(everybody.Requests[name], amount)
 		}
 	}
-	s := &gangSums{gangQuery: q, bounds: q.tenancy().newBounds(everybody, true, nil, nil), others: len(q.gang.Members)}
+	s := &gangSums{gangQuery: q, bounds: q.tenancy().newBounds(everybody, true, nil, nil), others: len(q.gang.Members), needed: q.gang.minCount()}
 	demands := s.bounds.demands
 	s.onNode, s.inDomain = make([]supply, len(demands)), make([]supply, len(demands))
 	s.available = make([]int64, len(demands))
@@ -306,12 +327,11 @@ func (s *gangSums) shortage() *shortage {
 			short.member, lacksRequired = k.members[0], k.places < int64(k.required)
 		}
 	}
-	needed := s.gang.minCount()
 	switch {
 	case lacksRequired || short.places == 0:
 		return short
-	case short.places < int64(needed):
-		short.reason = fmt.Sprintf("there is room for at most %d of the %d members that it needs", short.places, needed)
+	case short.places < int64(s.needed):
+		short.reason = fmt.Sprintf("there is room for at most %d of the %d members that it needs", short.places, s.needed)
 		return short
 	}
 	for j, d := range s.bounds.demands {
