@@ -23,7 +23,7 @@ type deficits map[effect]int64
 
 // tryMove sets a move's ratio. The caller then either undoes the move, or completes it by taking the returned units again.
 func (s *Search) tryMove(m *move, noise float64, known deficits) (units []int32) {
-	if m.node == nowhere || !s.hasWideUnit[m.node] {
+	if m.node == nowhere || !s.hasWideUnit[m.node] || s.movesBySlices() {
 		s.applyMove(m, noise)
 		return nil
 	}
