@@ -75,15 +75,7 @@ func TestForgetUndoesAnEviction(t *testing.T) {
 	}
 	tracker := trackerOf(t, nodeWith("n", "cpu", "2", "pods", "9"), budget,
 		podOn("n", "a", 0, "cpu", "1"), podOn("n", "b", 0, "cpu", "1"), podOn("", "urgent", 9, "cpu", "2"))
-	tracker.Do(func(c *preemption.Cluster) {
-		r, err := new(preemption.Evaluator).Preempt(t.Context(), c, c.Pod("default", "urgent"))
-		if err == nil {
-			err = c.Commit(r)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	})
+	preemptForUrgent(t, tracker)
 	tracker.Forget(&preemption.Pod{Namespace: "default", Name: "b", UID: "uid-b"})
 	tracker.Do(func(c *preemption.Cluster) {
 		a, b, pdb := c.Pod("default", "a"), c.Pod("default", "b"), c.DisruptionBudgets()[0]
@@ -94,4 +86,36 @@ func TestForgetUndoesAnEviction(t *testing.T) {
 			t.Errorf("the PDB allows %d and lists %v; want 1 and a", pdb.Allowed, pdb.Disrupted)
 		}
 	})
+}
+
+func TestForgetRefundsManyPodsAtOnce(t *testing.T) {
+	const pods = 300
+	tracker := trackerOf(t, nodeWith("n", "cpu", "300", "pods", "999"), podOn("", "urgent", 9, "cpu", "300"), &policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"},
+		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 10, DisruptedPods: map[string]metav1.Time{"drained": {}}},
+	})
+	for i := range pods {
+		tracker.OnAdd(podOn("n", fmt.Sprint("worker-", i), 0, "cpu", "1"), false)
+	}
+	tracker.Forget(preemptForUrgent(t, tracker)[3:]...)
+	tracker.Do(func(c *preemption.Cluster) {
+		if pdb := c.DisruptionBudgets()[0]; pdb.Allowed != 7 || len(pdb.Disrupted) != 4 {
+			t.Errorf("the PDB allows %d and lists %v; want 7, and three victims beside the drained pod", pdb.Allowed, pdb.Disrupted)
+		}
+	})
+}
+
+func preemptForUrgent(t *testing.T, tracker *stable.Tracker) (victims []*preemption.Pod) {
+	tracker.Do(func(c *preemption.Cluster) {
+		r, err := new(preemption.Evaluator).Preempt(t.Context(), c, c.Pod("default", "urgent"))
+		if err == nil {
+			err = c.Commit(r)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		victims = r.Delete
+	})
+	return victims
 }
