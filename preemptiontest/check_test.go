@@ -2,6 +2,8 @@ package preemptiontest_test
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -93,5 +95,43 @@ func TestCheckResultFindsWhatIsWrong(t *testing.T) {
 	wrong := preemption.Result{Outcome: preemption.OutcomeUnhelpful}
 	if err := preemptiontest.CheckResult(c, budgets, web, &wrong, preemptiontest.Settings{}); err == nil || !strings.Contains(err.Error(), "unhelpful, but it fits on node n1") {
 		t.Errorf("unhelpful: %v", err)
+	}
+}
+
+func TestChecksJudgeALargeJobOnce(t *testing.T) {
+	const size = 100
+	whole := preemption.Resources{preemption.CPU: 1000}
+	state := preemption.ClusterState{PodGroups: []*preemption.PodGroup{{Namespace: "ml", Name: "job", DisruptionMode: preemption.DisruptAll}}}
+	for i := range size {
+		name := fmt.Sprint("n", i)
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 9}})
+		state.Pods = append(state.Pods, &preemption.Pod{Namespace: "ml", Name: name, NodeName: name, Group: "job", Requests: whole})
+	}
+	c, err := preemption.NewCluster(state)
+	if err != nil {
+		t.Fatal(err)
+	}
+	urgent := &preemption.Pod{Namespace: "ml", Name: "urgent", Priority: 100, Requests: whole}
+	gang := &preemption.Gang{Namespace: "ml", Name: "gang", Priority: 100, Members: []*preemption.Pod{urgent}}
+	s := preemptiontest.Settings{Groups: c.Groups()}
+	result, podErr := s.Evaluator.Preempt(t.Context(), c, urgent)
+	plan, gangErr := s.Evaluator.PreemptGroup(t.Context(), c, gang, nil)
+	if err := errors.Join(podErr, gangErr); err != nil || len(result.Delete) != size {
+		t.Fatalf("got %v, %v; want the whole job evicted", result, err)
+	}
+	for name, check := range map[string]func() error{
+		"CheckResult": func() error { return preemptiontest.CheckResult(c, nil, urgent, result, s) },
+		"CheckGang":   func() error { return preemptiontest.CheckGang(c, plan, s) },
+	} {
+		for _, spared := range []string{"", "n57"} {
+			calls := 0
+			s.Evaluator.Eligible = func(_ *preemption.Pod, _ *preemption.Victim, n *preemption.Node) bool {
+				calls++
+				return n.Name != spared
+			}
+			if err := check(); (err != nil) != (spared != "") || calls > 10*size {
+				t.Errorf("%s with node %q spared: %v, after %d calls of Eligible", name, spared, err, calls)
+			}
+		}
 	}
 }
