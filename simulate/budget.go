@@ -20,6 +20,7 @@ type budget struct {
 	disrupted  map[string]bool // charged already
 	stale      bool
 	short      bool    // fewer are healthy than its owner wants
+	met        bool    // its owner wants some healthy pods, and has them
 	outages    outages // times at which it was short
 
 	published *preemption.PodDisruptionBudget // what the scheduler sees
@@ -152,7 +153,7 @@ func (s *Simulation) recount() error {
 		if err != nil {
 			return err
 		}
-		b.allowed, b.short = allowed, b.healthy < desired
+		b.allowed, b.short, b.met = allowed, b.healthy < desired, desired > 0 && b.healthy >= desired
 		s.recounted = append(s.recounted, b)
 		b.noteShortfall(desired)
 		var disrupted []string

@@ -126,3 +126,30 @@ func TestSkipBackOff(t *testing.T) {
 		}
 	}
 }
+
+// The Eviction API lets an unready pod go for free only if its PDB wants some healthy pods, and has them.
+func TestEvictionOfAnUnreadyPod(t *testing.T) {
+	for _, tc := range []struct {
+		replicas, maxUnavailable int
+		always, blocked          bool
+	}{
+		{replicas: 1, maxUnavailable: 1, blocked: true},
+		{replicas: 1, maxUnavailable: 1, always: true},
+		{replicas: 2, maxUnavailable: 0, blocked: true},
+		{replicas: 2, maxUnavailable: 1},
+		{replicas: 2, maxUnavailable: 2},
+	} {
+		world, _ := controlled(t, "Deployment", tc.replicas, false)
+		world.Condition = func(p *preemption.Pod) simulate.Condition {
+			return map[string]simulate.Condition{"p0": simulate.Unready}[p.Name]
+		}
+		world.Budgets = []simulate.Budget{{
+			PodDisruptionBudget: &preemption.PodDisruptionBudget{Namespace: "ns", Name: "all", Selector: &preemption.Selector{}},
+			MaxUnavailable:      &preemption.Amount{Value: tc.maxUnavailable}, AlwaysEvictUnhealthy: tc.always,
+		}}
+		world.Deletions = []simulate.Deletion{{Namespace: "ns", Name: "p0", Eviction: true}}
+		if _, r := churn(t, world); (len(r.Blocked) > 0) != tc.blocked {
+			t.Errorf("%+v: blocked are %v", tc, r.Blocked)
+		}
+	}
+}
