@@ -7,7 +7,11 @@ import (
 
 // The answers follow kube-scheduler's validatePodGroup in 1.37, and validatePodGroupHierarchy in 1.38.
 
-const neverPreempts = "preemptionPolicy: Never, "
+const (
+	neverPreempts = "preemptionPolicy: Never, "
+	hasGate       = "schedulingGates: [{name: quota}], "
+	beingDeleted  = `deletionTimestamp: "2026-01-01T00:00:00Z"`
+)
 
 func trainGroup(fields string) string {
 	return doc("scheduling.k8s.io/v1beta1 PodGroup", "train", "spec: {schedulingPolicy: {gang: {minCount: 2}}, "+fields+"}")
@@ -24,6 +28,8 @@ func TestGangWhoseMembersDisagreeIsNotTried(t *testing.T) {
 		{"another member's priority", gangOfTwo + trainPod("worker", "", 0, ""), "worker has priority 0, but its PodGroup train has 100"},
 		{"a bound member's priority", gangOfTwo + nodeDoc("c1") + trainPod("worker", "c1", 200, ""), "worker has priority 200"},
 		{"a bound member's scheduler", gangOfTwo + nodeDoc("c1") + trainPod("worker", "c1", 100, "schedulerName: other"), "schedulerName other"},
+		{"a gated member", gangOfTwo + worker + trainPod("late", "", 100, hasGate), "late has scheduling gates, which hold back its whole PodGroup"},
+		{"a member that is being deleted", gangOfTwo + worker + marked(trainPod("old", "", 0, ""), beingDeleted), "old has priority 0.*create it anew"},
 		{"two policies", gangOfTwo + trainPod("worker", "", 100, neverPreempts), "worker has preemptionPolicy Never, but pod launcher"},
 		{"the group's policy", trainGroup(neverPreempts+"priority: 100") + worker, "PreemptLowerPriority, but its PodGroup train has Never"},
 	} {
@@ -52,6 +58,9 @@ func TestWhichMembersHaveToAgree(t *testing.T) {
 		{"none preempts", emptyNodes + gangOfTwo + pair(neverPreempts), "", "simulate", 0, "2 pods started"},
 		{"a finished pod", gang + withStatus(trainPod("old", "a1", 0, ""), "phase: Failed"), "", explain, 0, victims},
 		{"another scheduler's queue", gang + trainPod("old", "", 0, "schedulerName: other"), "", explain, 0, victims},
+		{"a gate in another scheduler's queue", gang + trainPod("old", "", 100, hasGate+"schedulerName: other"), "", explain, 0, victims},
+		{"a gate outside the group", gang + podDoc("other", "Job", "", 100, 1, hasGate), "", explain, 0, victims},
+		{"a deleted member that agrees", gang + marked(trainPod("old", "", 100, ""), beingDeleted), "", explain, 0, victims},
 		{"another namespace", gang + marked(trainPod("old", "", 0, ""), "namespace: other"), "", explain, 0, victims},
 		{"a removed node", gang + nodeDoc("c1") + trainPod("old", "c1", 0, ""), "", explain + " --what-if node/c1=remove", 0, victims},
 		{"a group that is no gang", basic, "", "simulate", 3, "0 evicted.*its PodGroup train has 0"},
@@ -79,5 +88,19 @@ func TestQuestionChangesWhetherMembersAgree(t *testing.T) {
 		{"a group has no policy in 1.37", emptyNodes + classes, patient, "simulate", 0, "2 pods started"},
 		{"it has its class's in 1.38", strings.ReplaceAll(emptyNodes, "v1.37", "v1.38") + classes, patient, "simulate", 3,
 			"Never, but its PodGroup train has PreemptLowerPriority"},
+	})
+}
+
+func TestCapacityNeedsMembersThatAgree(t *testing.T) {
+	cluster := emptyNodes + priorityClass("high", 100, "")
+	workers := func(more string) string {
+		return workloadDoc("Deployment", "worker", "replicas: 2,", classTemplate("worker", "high", 3, inTrain+more))
+	}
+	const conflict = "Room for 0 as it is, and for no more.*priority 100, but its PodGroup train has 0"
+	runCases(t, []commandCase{
+		{"they agree", cluster + trainGroup("priorityClassName: high"), workers(""), "capacity", 0, "Room for 2 as it is, and for no more"},
+		{"the group has no class", cluster + trainGroup(""), workers(""), "capacity", 1, conflict},
+		{"the pods are gated too", cluster + trainGroup(""), workers(hasGate), "capacity", 1, conflict},
+		{"--priority corrects it", cluster + trainGroup(""), workers(""), "capacity --priority 0", 0, "Room for 2 as it is, and for no more"},
 	})
 }

@@ -72,6 +72,7 @@ func (s *Situation) removeNode(n *preemption.Node) error {
 	if len(pods) > 0 {
 		s.Notes = append(s.Notes, fmt.Sprintf("node %s was removed with its %d pods: those that their controllers would create again were left out", n.Name, len(pods)))
 	}
+	s.rosters = map[rosterKey]roster{}
 	return s.Cluster.RemoveNode(n.Name)
 }
 
