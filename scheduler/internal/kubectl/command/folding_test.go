@@ -40,3 +40,24 @@ func TestFirstScreen(t *testing.T) {
 		{"no namespace", cluster, "", "simulate", 0, "narrow"},
 	})
 }
+
+func TestLargeGroupIsSummedUp(t *testing.T) {
+	cluster := func(members int) string {
+		objects := trainGroup("priority: 1, disruptionMode: {all: {}}") + podDoc("p", "Job", "", 9, 4, "")
+		for i := range members {
+			node := fmt.Sprintf("a%02d", i)
+			objects += nodeDoc(node) + trainPod("worker-"+node, node, 1, "") + podDoc("small-"+node, "Job", node, 0, 1, "")
+		}
+		return objects
+	}
+	large := cluster(30)
+	runCases(t, []commandCase{
+		{"victims", large, "", "explain p", 0, `31 victims.*worker-a09[^\n]*\ndefault +\(20 more: -o wide\) +train *\ndefault +small-a00`},
+		{"wide", large, "", "explain p -o wide", 0, `worker-a29.*PodGroup default/train \(30 pods\), default/small-a29`},
+		{"JSON", large, "", "explain p -o jsonpath={.candidates[29].victims}", 0, `(worker-a.*){30}`},
+	})
+	runSilentCases(t, []commandCase{
+		{"no line each", large, "", "explain p", 0, `default +worker-a[12]`},
+		{"a small group", cluster(10), "", "explain p", 0, `more: -o wide|\(10 pods\)`},
+	})
+}
