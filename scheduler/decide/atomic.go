@@ -40,6 +40,19 @@ func (r *round) remainders(ctx context.Context) (rounds []*round) {
 	return rounds
 }
 
+func (r *round) noteBrokenGroup(evicted *v1.Pod) {
+	if key, atomic := r.d.atomicGroupOf(evicted); atomic {
+		r.broken.Store(key, true)
+	}
+}
+
+// brokeGroupOf reports whether the round has evicted a pod of the victim's atomic group.
+func (r *round) brokeGroupOf(victim *v1.Pod) bool {
+	key, atomic := r.d.atomicGroupOf(victim)
+	_, broken := r.broken.Load(key)
+	return atomic && broken
+}
+
 // maxGroupDepth ends the walk through parents that form a cycle.
 const maxGroupDepth = 16
 
