@@ -62,6 +62,14 @@ func (p *profile) look(ctx context.Context) {
 var inTree = ofNode.Union(sets.New(names.NodePorts, names.NodeResourcesFit, names.VolumeRestrictions, names.NodeVolumeLimits,
 	names.PodTopologySpread, names.InterPodAffinity, names.DynamicResources))
 
+// ofOwnPods are the Filter plugins for which the pods on other nodes make no difference.
+var ofOwnPods = ofNode.Union(sets.New(names.NodePorts, names.NodeResourcesFit, names.NodeVolumeLimits))
+
+// seesOtherNodes reports whether an eviction on one node can change what the cycle's filters say of another.
+func (p *profile) seesOtherNodes(cycle fwk.CycleState) bool {
+	return !p.listed || !ofOwnPods.Union(cycle.GetSkipFilterPlugins()).HasAll(p.plugins...)
+}
+
 // filters returns the profile's filters for one preemptor. Where a plugin does what
 // one of the library's own filters does, that one takes its place; with
 // NodeResources the library knows which nodes are worth a look, elsewhere it has to
