@@ -20,9 +20,9 @@ import (
 // mostKindsToCount bounds the kinds of members whose slots are counted on each node. Others count as placed.
 const mostKindsToCount = 8
 
-// refuseByCapacity is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
+// tryAddingUp is the attempt that refuses a gang if the capacity cannot be enough. Otherwise it finds
 // nothing.
-func refuseByCapacity(in attemptInput) (finding, error) {
+func tryAddingUp(in attemptInput) (finding, error) {
 	t := in.tenancy()
 	in.collectPossibleVictims()
 	if b := t.plan.OverLimit(); !t.canFix(b) {

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// preemptForEach is the attempt that calls Preempt for one member after another, and carries out each decision on a
+// tryForEachMember is the attempt that calls Preempt for one member after another, and carries out each decision on a
 // clone. The other searches choose their nodes by sums of requests, which say little under a custom filter. Preempt
 // asks that filter about every node that could win.
-func preemptForEach(in attemptInput) (finding, error) {
+func tryForEachMember(in attemptInput) (finding, error) {
 	clone := &gangClone{Cluster: in.cluster.Clone(), originals: make(map[*Pod]*Pod)}
 	p := in.newPlan()
 	var victims []*Victim
