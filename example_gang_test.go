@@ -330,3 +330,54 @@ func ExampleQueue_sharedGPUs() {
 	// rank holds device 1
 	// sweep-2: unhelpful []
 }
+
+// inSlice keeps a worker in one rack with the others of its slice, and out of the racks of the job's other slices.
+func inSlice(worker *preemption.Pod, job, slice string) {
+	worker.Labels = map[string]string{"job": job, "slice": slice}
+	own := &preemption.Selector{MatchLabels: map[string]string{"job": job, "slice": slice}}
+	others := &preemption.Selector{
+		MatchLabels: map[string]string{"job": job},
+		MatchExpressions: []preemption.Requirement{
+			{Key: "slice", Operator: preemption.SelectorExists}, // a launcher may go anywhere
+			{Key: "slice", Operator: preemption.SelectorNotIn, Values: []string{slice}},
+		},
+	}
+	worker.Constraints = &preemption.Constraints{
+		PodAffinity:     []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: own}},
+		PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: others}},
+	}
+}
+
+// Two slices of two workers each need a rack of their own. Rack a has the cheapest node, but no second one.
+func ExampleBestPlacement_slices() {
+	gpus := preemption.Resources{"nvidia.com/gpu": 8}
+	var state preemption.ClusterState
+	for i, node := range []string{"a1", "b1", "b2", "b3", "b4", "c1", "c2"} {
+		state.Nodes = append(state.Nodes, &preemption.Node{
+			Name: node, Labels: map[string]string{"rack": node[:1]}, Allocatable: preemption.Resources{"nvidia.com/gpu": 8, preemption.PodCount: 110},
+		})
+		state.Pods = append(state.Pods, &preemption.Pod{Namespace: "ml", Name: "on-" + node, NodeName: node, Priority: int32(i), Requests: gpus})
+	}
+	cluster, err := preemption.NewCluster(state)
+	if err != nil {
+		log.Fatal(err)
+	}
+	gang := &preemption.Gang{Namespace: "ml", Name: "train", Priority: 100}
+	for i := range 4 {
+		worker := &preemption.Pod{Namespace: "ml", Name: fmt.Sprint("worker-", i), Priority: 100, Requests: gpus}
+		inSlice(worker, "train", fmt.Sprint(i/2))
+		gang.Members = append(gang.Members, worker)
+	}
+
+	var evaluator preemption.Evaluator
+	for _, planner := range []preemption.Planner{preemption.GivenPlacement{}, preemption.BestPlacement{}} {
+		result, err := evaluator.PreemptGroup(context.Background(), cluster, gang, planner)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(result.Outcome, result.Delete)
+	}
+	// Output:
+	// unhelpful []
+	// preempt [ml/on-c2 ml/on-c1 ml/on-b2 ml/on-b1]
+}
