@@ -22,6 +22,9 @@ func tryForEachMember(in attemptInput) (finding, error) {
 		}
 		in.steps.add(r.FilterRuns, stepsPerFilterRun)
 		if r.Outcome != OutcomeFits && r.Outcome != OutcomePreempt {
+			if later := len(p.nodes) - 1 - i; p.placed()+later < in.gang.minCount() {
+				return finding{}, nil
+			}
 			p.refused(i, noRoom, unschedulable(noRoom))
 			if err := clone.forget(m); err != nil { // it must not hold room against the others
 				return finding{}, err
