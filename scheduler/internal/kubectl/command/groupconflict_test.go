@@ -104,3 +104,11 @@ func TestCapacityNeedsMembersThatAgree(t *testing.T) {
 		{"--priority corrects it", cluster + trainGroup(""), workers(""), "capacity --priority 0", 0, "Room for 2 as it is, and for no more"},
 	})
 }
+
+func TestManifestRemovesAGate(t *testing.T) {
+	gated, free := podDoc("late", "Job", "", 100, 1, hasGate), podDoc("late", "Job", "", 100, 1, "")
+	runCases(t, []commandCase{
+		{"it is removed", emptyNodes + gated, free, "simulate", 0, "1 pod started"},
+		{"it stays", emptyNodes + gated, gated, "simulate", 3, "it has scheduling gates"},
+	})
+}
