@@ -39,7 +39,7 @@ func (j *job) start(machines []*machine, now time.Time) {
 	for i, m := range machines {
 		name := fmt.Sprint(j.name, "-", i)
 		p := &preemption.Pod{Name: name, UID: name, Priority: j.priority, Start: now, Object: j.tasks[i]}
-		if j.pdb != nil {
+		if j.pdb != nil { // give your tasks their real labels, because a PDB protects only what its selector matches
 			p.Namespace, p.Labels = j.pdb.Namespace, j.pdb.Selector.MatchLabels
 		}
 		pods, nodes = append(pods, p), append(nodes, m.node)
