@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"slices"
 
 	"example.com/preemption/internal/best"
@@ -9,7 +10,7 @@ import (
 
 // A dry run removes all pods of a job, so one on each of its nodes would take quadratic time. The table says what a node
 // costs at least if it cannot do without a job (internal/columnar/groups.go). This file compares that with the
-// candidates so far.
+// candidates so far, and keeps the job's far pods out of the dry runs that remain.
 
 // groupBounds has what one search of the table needs for that comparison.
 type groupBounds struct {
@@ -66,4 +67,52 @@ func (f *fastSearch) readFacts(group *Victim) groupFacts {
 		facts.harm, _ = f.others.losses.depletionBy(&Candidate{Victims: []*Victim{group}})
 	}
 	return facts
+}
+
+// visibleTo returns a function that gives the part of a group which some filters can see from a node. That is the pods
+// on the node, or under anti-affinity by rack those in its rack. It returns nil if the filters may see any pod.
+func visibleTo(filters []Prepared) func(*Victim, *Node) *Victim {
+	key, limited := farthestKey(filters)
+	if !limited {
+		return nil
+	}
+	type place struct{ domain, node string }
+	placeOf := func(n *Node) place {
+		if value, labelled := n.Labels[key]; labelled {
+			return place{domain: value}
+		}
+		return place{node: n.Name}
+	}
+	var parts groupMemo[map[place]*Victim]
+	split := func(v *Victim) map[place]*Victim { return splitBy(v, placeOf) }
+	nobody := &Victim{}
+	return func(v *Victim, n *Node) *Victim {
+		if len(v.Pods) <= smallGroup {
+			return v
+		}
+		return cmp.Or(parts.of(v, split)[placeOf(n)], nobody)
+	}
+}
+
+// farthestKey returns the one topology key across which the filters look, or "" if they see only their node.
+func farthestKey(filters []Prepared) (key string, limited bool) {
+	for _, p := range filters {
+		if p == nil || seesOneNode(p) {
+			continue
+		}
+		a, _ := p.(*preparedAffinity)
+		if a == nil || len(a.affinity) > 0 {
+			return "", false
+		}
+		for _, c := range slices.Concat(a.conflicts[:]...) {
+			switch {
+			case c.perNode():
+			case key != "" && key != c.key:
+				return "", false
+			default:
+				key = c.key
+			}
+		}
+	}
+	return key, true
 }

@@ -103,6 +103,8 @@ type allRun struct {
 	few     [2]namedRun // memory for as many as there mostly are
 	refused DryRun      // the member that refused last, nil if none did
 	tests   int         // how often it was asked whether the preemptor fits
+	// visible, if set, returns those pods of a victim that the filters can see from a node.
+	visible func(*Victim, *Node) *Victim
 }
 
 // fitTests returns how often a dry run of [All] has been asked whether the preemptor fits.
@@ -213,6 +215,17 @@ func nodeLocal(p Prepared) bool {
 		return true
 	}
 	return false
+}
+
+// seesOneNode reports whether no filter can notice a victim on another node than the one that it is asked about.
+func seesOneNode(p Prepared) bool {
+	switch p := p.(type) {
+	case preparedAll:
+		return !slices.ContainsFunc(p, func(x namedPrepared) bool { return !seesOneNode(x.Prepared) })
+	case NodeOnlyFilter, preparedFunc, preparedPodsFilter:
+		return true
+	}
+	return nodeLocal(p)
 }
 
 // Shortfalls details the last refusal, if the member that refused does.

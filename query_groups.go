@@ -34,3 +34,16 @@ func (m *groupMemo[T]) of(v *Victim, read func(*Victim) T) T {
 	m.answers[v] = answer
 	return answer
 }
+
+// splitBy divides a group's pods by where they run.
+func splitBy[Place comparable](v *Victim, placeOf func(*Node) Place) map[Place]*Victim {
+	parts := make(map[Place]*Victim)
+	for i, n := range v.Nodes {
+		place := placeOf(n)
+		if parts[place] == nil {
+			parts[place] = &Victim{Kind: v.Kind, Group: v.Group, Priority: v.Priority}
+		}
+		parts[place].join(v.Pods[i], n, v.Priority)
+	}
+	return parts
+}
