@@ -23,7 +23,8 @@ type Examination struct {
 	Candidates []*Candidate
 	// DecidedBy names the order that told the chosen node from the last of its
 	// rivals, "" if there was no rival or none could. If RecentVictims or SpareLastReplicas has changed
-	// the choice, it names the workload or pod that was spared.
+	// the choice, it names the workload or pod that was spared. If WaitFor has, it says so, and Nodes
+	// and Candidates describe the evictions that the wait avoids.
 	DecidedBy string
 }
 
@@ -157,6 +158,9 @@ func (x *Examination) PreemptionMessage() string {
 	case OutcomeFits:
 		return ""
 	case OutcomePreempt:
+		if x.Reason == reasonWaitIsEnough {
+			return x.Reason
+		}
 		if !x.Release.rules().announcesVictims {
 			return ""
 		}

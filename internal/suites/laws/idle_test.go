@@ -51,6 +51,8 @@ func unpin(p *preemption.Pod) { p.Owner.Kind = "Job" }
 
 var settings = []setting{
 	{name: "SpareStuck", set: sparing(preemption.SpareStuck(later, time.Minute)), idle: func(p *preemption.Pod) { p.TerminatesAt = later }},
+	{name: "WaitFor", set: func(e *preemption.Evaluator) { e.WaitFor = preemption.EndingWithin(later, time.Minute) },
+		idle: func(p *preemption.Pod) { p.TerminatesAt = later.Add(time.Hour) }},
 	{name: "MinRunTime", set: sparing(preemption.MinRunTime(later, time.Hour)), idle: func(p *preemption.Pod) {
 		if p.Start.After(later.Add(-time.Hour)) {
 			p.Start = later.Add(-2 * time.Hour)
