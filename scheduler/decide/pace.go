@@ -22,17 +22,23 @@ const (
 	pauseCredit = 3 * time.Second
 )
 
-// A ration limits the time that one group spends on one kind of work.
+// A ration limits the time that is spent on one kind of work.
 type ration struct{ next time.Time }
 
 func (r *ration) allows(now time.Time) bool { return !now.Before(r.next) }
 
-// charge counts work that ends now. The groups divide their part equally, so none waits for another's turn.
-func (r *ration) charge(began time.Time, groups int) {
-	if earliest := began.Add(-pauseCredit); r.next.Before(earliest) {
+// charge counts work that ends now, and that gets one of so many parts of the time. Pauses add up to the credit
+// before one is taken.
+func (r *ration) charge(began time.Time, parts int, credit time.Duration) {
+	if earliest := began.Add(-credit); r.next.Before(earliest) {
 		r.next = earliest
 	}
-	r.next = r.next.Add(time.Since(began) * loopParts * time.Duration(groups))
+	r.next = r.next.Add(time.Since(began) * time.Duration(parts))
+}
+
+// chargeGroup counts a group's attempt. The groups divide their part equally, so none waits for another's turn.
+func (g *guard) chargeGroup(r *ration) {
+	r.charge(g.now, loopParts*g.d.siblings.heldGroups(), pauseCredit)
 }
 
 // A pace is what a group keeps from one search to the next.
@@ -57,13 +63,13 @@ func (g *guard) searchOrPause(ctx context.Context, t turn, group fwk.PodGroupInf
 		}
 		charged, g.wanted = &pace.probes, pace.wanted
 		if !g.probe(ctx, schedule) {
-			charged.charge(g.now, g.d.siblings.heldGroups())
+			g.chargeGroup(charged)
 			return t.pause()
 		}
 	}
 	pace.placement, pace.status = g.searchGroup(ctx, t, group, schedule, soFar)
 	if t.preemptor.turn().phase.protected() {
-		charged.charge(g.now, g.d.siblings.heldGroups())
+		g.chargeGroup(charged)
 	}
 	return pace.placement, pace.status
 }

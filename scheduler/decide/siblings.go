@@ -2,6 +2,7 @@ package decide
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -11,10 +12,11 @@ import (
 // siblings are the Deciders of one scheduler's profiles, which share its nominations and victims.
 // Nil has none.
 type siblings struct {
-	mu        sync.Mutex
-	byProfile map[string]*Decider
-	requests  requests
-	recent    recentVictims
+	mu          sync.Mutex
+	deciders    []*Decider
+	requests    requests
+	recent      recentVictims
+	activations activations
 }
 
 var schedulers sync.Map // informers.SharedInformerFactory to *siblings
@@ -22,13 +24,13 @@ var schedulers sync.Map // informers.SharedInformerFactory to *siblings
 // join adds the Decider to those of its scheduler, for as long as the context lasts.
 func (d *Decider) join(ctx context.Context) {
 	factory := d.handle.SharedInformerFactory()
-	first := &siblings{byProfile: map[string]*Decider{}, requests: requests{byVictim: map[types.UID]*request{}}}
+	first := &siblings{requests: requests{byVictim: map[types.UID]*request{}}}
 	s, _ := schedulers.LoadOrStore(factory, first)
 	context.AfterFunc(ctx, func() { schedulers.Delete(factory) })
 	d.siblings = s.(*siblings)
 	d.siblings.mu.Lock()
 	defer d.siblings.mu.Unlock()
-	d.siblings.byProfile[d.handle.ProfileName()] = d
+	d.siblings.deciders = append(d.siblings.deciders, d)
 }
 
 func (s *siblings) serve(schedulerName string) bool {
@@ -37,14 +39,14 @@ func (s *siblings) serve(schedulerName string) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.byProfile[schedulerName] != nil
+	return slices.ContainsFunc(s.deciders, func(d *Decider) bool { return d.handle.ProfileName() == schedulerName })
 }
 
 // each visits the preemptors of all profiles, each with its lock held.
 func (s *siblings) each(visit func(types.UID, *preemptor)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, d := range s.byProfile {
+	for _, d := range s.deciders {
 		d.preemptors.sweep(func(uid types.UID, p *preemptor) bool {
 			visit(uid, p)
 			return true

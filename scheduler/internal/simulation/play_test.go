@@ -54,6 +54,10 @@ type play struct {
 	admit  func(*v1.Pod) (time.Duration, error) // a webhook's delay and answer for the pod's removal
 	onlyOn map[string]string                    // the preemptors' node selector
 
+	// These are for slowCycles.
+	cycleTime time.Duration
+	cycles    []*v1.Pod
+
 	arrivalsBegan time.Time
 	lastEviction  time.Time
 	victims       map[string]*v1.Pod
@@ -179,7 +183,8 @@ func (p *play) addPreemptor(i int, random *rand.Rand) {
 // keepScheduling runs the scheduler, and a new one after each crash, until the context ends.
 func (p *play) keepScheduling(ctx context.Context, t *testing.T) {
 	recorder := func(string) events.EventRecorderLogger { return &events.FakeRecorder{} }
-	registry := frameworkruntime.Registry{plugin.Name: plugin.New(plugin.Name), firstFit{}.Name(): newFirstFit}
+	registry := frameworkruntime.Registry{plugin.Name: plugin.New(plugin.Name), firstFit{}.Name(): newFirstFit,
+		slowCycles{}.Name(): p.newSlowCycles}
 	for ctx.Err() == nil {
 		process, crash := context.WithCancel(ctx)
 		defer crash()
