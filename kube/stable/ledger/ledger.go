@@ -12,6 +12,7 @@ package ledger
 
 import (
 	"maps"
+	"reflect"
 	"sync"
 	"time"
 
@@ -108,8 +109,10 @@ func (l *Ledger) Recount(pod *v1.Pod) {
 func (l *Ledger) RecountNamespace(namespace string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, b := range l.budgets.byNamespace[namespace] {
-		l.stale[b] = true
+	for name, b := range l.budgets.byName {
+		if name.Namespace == namespace {
+			l.stale[b] = true
+		}
 	}
 }
 
@@ -150,24 +153,38 @@ func (l *Ledger) refresh() *Budgets {
 			l.stale[l.budgets.Get(name)] = true
 		}
 	}
-	pdbs := l.source.PDBs()
-	list := make([]*Budget, len(pdbs))
-	changed := len(pdbs) != len(l.budgets.byName)
-	for i, pdb := range pdbs {
-		old := l.budgets.Get(types.NamespacedName{Namespace: pdb.Namespace, Name: pdb.Name})
-		list[i] = old
-		if old == nil || old.source != pdb || l.stale[old] {
-			if b := l.count(pdb, nil); old == nil || !old.equal(b) {
-				list[i], changed = b, true
-			}
+	l.recount(l.source.PDBs())
+	return l.budgets
+}
+
+// recount replaces the budgets that have changed. The index is kept while all selectors stay the same.
+func (l *Ledger) recount(pdbs []*policyv1.PodDisruptionBudget) {
+	before := l.budgets
+	var due []*policyv1.PodDisruptionBudget
+	reindex := len(pdbs) != len(before.byName)
+	for _, pdb := range pdbs {
+		if old := before.Get(nameOf(pdb)); old == nil || old.source != pdb || l.stale[old] {
+			due = append(due, pdb)
+			reindex = reindex || old == nil || !reflect.DeepEqual(old.source.Spec.Selector, pdb.Spec.Selector)
 		}
 	}
 	clear(l.stale)
-	if changed {
-		l.budgets = newBudgets(list)
+	if reindex {
+		l.budgets = before.reindexed(pdbs)
+	}
+	for _, pdb := range due {
+		b := l.count(pdb, nil)
+		if old := before.Get(b.Name()); old != nil && old.equal(b) {
+			continue
+		}
+		if l.budgets == before { // callers may still be reading it
+			l.budgets = &Budgets{maps.Clone(before.byName), before.index}
+		}
+		l.budgets.byName[b.Name()] = b
+	}
+	if l.budgets != before {
 		maps.DeleteFunc(l.scales, func(name types.NamespacedName, _ scale) bool { return l.budgets.Get(name) == nil })
 	}
-	return l.budgets
 }
 
 // evicting reports whether a pod that is not terminating yet is about to be, apart from so many

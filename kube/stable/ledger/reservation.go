@@ -68,13 +68,15 @@ func (r *Reservation) Live(pdbs []*policyv1.PodDisruptionBudget, victims []*v1.P
 			own[pod.UID] = ownVictim{pod, r.admitted.Has(pod.UID)}
 		}
 	}
-	var list []*Budget
+	var covering []*policyv1.PodDisruptionBudget
+	byName := map[types.NamespacedName]*Budget{}
 	for _, pdb := range pdbs {
 		if slices.ContainsFunc(victims, newBudget(pdb).selects) {
-			list = append(list, r.ledger.count(pdb, own))
+			covering = append(covering, pdb)
+			byName[nameOf(pdb)] = r.ledger.count(pdb, own)
 		}
 	}
-	return newBudgets(list)
+	return &Budgets{byName, newIndex(covering)}
 }
 
 // Admit takes note that the Eviction API has admitted the victim's eviction and then found the pod
