@@ -38,6 +38,7 @@ func (t *Tracker) RemoveQueue(name string) error {
 func (t *Tracker) changeQueues(change func() error) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	defer t.retry()
+	t.retry()
+	t.retryDue = true
 	return change()
 }

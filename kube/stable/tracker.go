@@ -31,7 +31,7 @@ import (
 //
 // A pending pod that cannot be converted or added is left out. A bound one stays: it holds its
 // resources, and has the highest priority, no group and no cost, so that it is no victim.
-// [Tracker.Err] reports both.
+// [Tracker.Err] reports both. After any event they are tried again before the cluster is next read.
 //
 // It is safe for concurrent use: each kind of object has an informer of its own.
 type Tracker struct {
@@ -53,6 +53,8 @@ type Tracker struct {
 
 	// wrong is why an object that should be in the cluster is not.
 	wrong map[key]error
+	// retryDue says that a change may have removed such a reason.
+	retryDue bool
 }
 
 // key identifies an object.
@@ -102,6 +104,7 @@ func Follow[T metav1.Object](t *Tracker, set func(*preemption.Cluster, T, *Prior
 func (t *Tracker) Do(f func(*preemption.Cluster)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.retry()
 	t.correctBudgets()
 	f(t.cluster)
 }
@@ -111,6 +114,7 @@ func (t *Tracker) Do(f func(*preemption.Cluster)) {
 func (t *Tracker) Err() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.retry()
 	var errs []error
 	for _, k := range t.inOrder(maps.Keys(t.wrong)) {
 		errs = append(errs, t.wrong[k])
@@ -204,7 +208,7 @@ func (t *Tracker) follow(o metav1.Object, k key) {
 	default:
 		t.sync(k)
 	}
-	t.retry()
+	t.retryDue = true
 	select {
 	case t.changed <- struct{}{}:
 	default:
@@ -229,32 +233,42 @@ func (t *Tracker) followNode(name string, k key) {
 
 // followClasses converts again what priority classes have a say in.
 func (t *Tracker) followClasses() {
+	var affected []key
+	for k, o := range t.objects {
+		switch o := o.(type) {
+		case *v1.Pod:
+			if o.Spec.Priority == nil {
+				affected = append(affected, k)
+			}
+		case *v1.Node, *v1.Namespace, *policyv1.PodDisruptionBudget:
+		default:
+			affected = append(affected, k)
+		}
+	}
+	affected = t.inOrder(slices.Values(affected))
 	var classes []*schedulingv1.PriorityClass
-	for _, k := range t.inOrder(maps.Keys(t.objects)) {
+	for _, k := range affected {
 		if c, ok := t.objects[k].(*schedulingv1.PriorityClass); ok {
 			classes = append(classes, c)
 		}
 	}
 	t.converter.Classes = NewPriorityClasses(classes)
-	for _, k := range t.inOrder(maps.Keys(t.objects)) {
-		switch o := t.objects[k].(type) {
-		case *v1.Pod:
-			if o.Spec.Priority == nil {
-				t.sync(k)
-			}
-		case *v1.Node, *v1.Namespace, *policyv1.PodDisruptionBudget:
-		default:
-			t.sync(k)
-		}
+	for _, k := range affected {
+		t.sync(k)
 	}
 }
 
-// retry tries once more what did not work: the reason may be gone.
+// retry tries the refused objects again if anything has changed. It runs before the cluster is read. If it ran at
+// each event, one large job with a wrong label would stall the informers.
 func (t *Tracker) retry() {
-	for _, k := range t.inOrder(maps.Keys(t.wrong)) {
-		if t.objects[k] != nil {
-			t.sync(k)
+	for t.retryDue {
+		refused := len(t.wrong)
+		for _, k := range t.inOrder(maps.Keys(t.wrong)) {
+			if t.objects[k] != nil {
+				t.sync(k)
+			}
 		}
+		t.retryDue = len(t.wrong) < refused // an object that was taken in may be what another one lacked
 	}
 }
 
