@@ -92,6 +92,9 @@ func (s *state) follow(preemptor types.UID) (err error) {
 		s.objects.noteAll(&noted)
 		claims = slices.Concat(claims, s.listed(), s.held())
 	}
+	if err := s.followBudgets(noted.budgets); err != nil {
+		return err
+	}
 	if err := s.objects.apply(s.cluster, &noted); err != nil {
 		return err
 	}
@@ -212,13 +215,32 @@ func (s *state) removeNodes(list []fwk.NodeInfo) error {
 				return err
 			}
 		}
-		if err := s.cluster.RemoveNode(name); err != nil {
-			return err
-		}
 		delete(s.nodes, name)
 		delete(s.sharedPorts, name)
 	}
+	if len(gone) > fewChanges {
+		return s.rebuild(func(in *preemption.ClusterState) {
+			in.Nodes = slices.DeleteFunc(in.Nodes, func(n *preemption.Node) bool { return gone[n.Name] != nil })
+		})
+	}
+	for name := range gone {
+		if err := s.cluster.RemoveNode(name); err != nil {
+			return err
+		}
+	}
 	return nil
+}
+
+// Removing a node moves all later nodes, and a PDB that comes or goes reads all pods of its namespace. Such changes
+// pile up while no pod preempts. Beyond fewChanges of them, a new cluster is cheaper.
+const fewChanges = 64
+
+// rebuild replaces the cluster with one that has the same objects in the same order, except for the change.
+func (s *state) rebuild(change func(*preemption.ClusterState)) (err error) {
+	in := s.cluster.State()
+	change(&in)
+	s.cluster, err = preemption.NewCluster(in)
+	return err
 }
 
 // removePods removes from a node the pods that are not on it any more.

@@ -251,15 +251,20 @@ func (p *play) runBriefly(w *workload, pods int, limit time.Duration) (started i
 	return started
 }
 
+// withoutArgs returns a copy of the profile in which the plugin has its default arguments.
+func withoutArgs(profile config.KubeSchedulerProfile) config.KubeSchedulerProfile {
+	profile = *profile.DeepCopy()
+	profile.PluginConfig = slices.DeleteFunc(profile.PluginConfig, func(c config.PluginConfig) bool { return c.Name == plugin.Name })
+	return profile
+}
+
 func TestWhereDefaultPreemptionSamples(t *testing.T) {
 	for _, s := range situations {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			stock, policy := trouble{}.profiles(t)
-			byDefault := *policy.DeepCopy()
-			byDefault.PluginConfig = slices.DeleteFunc(byDefault.PluginConfig, func(c config.PluginConfig) bool { return c.Name == plugin.Name })
 			theirs, _ := s.play(t, stock)
-			for name, profile := range map[string]config.KubeSchedulerProfile{"default": byDefault, "policy": policy} {
+			for name, profile := range map[string]config.KubeSchedulerProfile{"default": withoutArgs(policy), "policy": policy} {
 				t.Run(name, func(t *testing.T) {
 					ours, story := s.play(t, profile)
 					t.Logf("%s, %s: the plugin %+v, DefaultPreemption %+v", s.name, name, ours, theirs)
