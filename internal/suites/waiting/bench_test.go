@@ -1,0 +1,94 @@
+package waiting
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+// busyNodes returns 5,000 full nodes of 30 pods, of which a share terminates. Those have the preemptor's priority.
+func busyNodes(terminating float64) *preemption.Cluster {
+	random := rand.New(rand.NewPCG(1, 2))
+	state, _ := fullNodes(5000, 30, 0)
+	for i, p := range state.Pods {
+		p.Priority, p.Start = 100*random.Int32N(5), after(-random.IntN(86400))
+		if random.Float64() < terminating {
+			state.Pods[i] = ending(web(p.Name, p.NodeName), random.IntN(grace))
+		}
+	}
+	return must(preemption.NewCluster(state))
+}
+
+// BenchmarkWaitFor compares a plain pod's decision with one without the setting, and with one by DefaultSampling. The
+// time includes creating the hook.
+func BenchmarkWaitFor(b *testing.B) {
+	for _, tt := range []struct {
+		name        string
+		terminating float64
+		cpus        int64
+		waits       bool
+		decisions   int
+	}{
+		{"no pod terminates", 0, 1, false, 20000},
+		{"waiting is enough", 0.02, 1, true, 20},
+		{"waiting is not enough", 0.02, 8, false, 20},
+	} {
+		b.Run(tt.name, func(b *testing.B) {
+			c, p := busyNodes(tt.terminating), web("new", "")
+			p.Requests[preemption.CPU] = 1000 * tt.cpus
+			sampling := preemption.DefaultSampling(rand.New(rand.NewPCG(1, 3)).IntN)
+			timed := func(decisions int, e preemption.Evaluator, patient bool) time.Duration {
+				must(e.Preempt(b.Context(), c, p)) // the other settings have emptied the processor's caches
+				start := time.Now()
+				for range decisions {
+					if patient {
+						e.WaitFor = preemption.EndingWithin(noon, time.Minute)
+					}
+					if r := must(e.Preempt(b.Context(), c, p)); (len(r.Delete) == 0) != (patient && tt.waits) {
+						b.Fatalf("the pod evicts %v", r.Delete)
+					}
+				}
+				return time.Since(start) / time.Duration(decisions)
+			}
+			var with, without, sample time.Duration
+			for b.Loop() {
+				with += timed(tt.decisions, preemption.Evaluator{}, true)
+				without += timed(tt.decisions, preemption.Evaluator{}, false)
+				sample += timed(5, preemption.Evaluator{Sampling: sampling}, false)
+			}
+			b.ReportMetric(float64(with)/float64(b.N), "ns/op")
+			b.ReportMetric(float64(with)/float64(without), "times-plain")
+			b.ReportMetric(float64(with)/float64(sample), "times-sample")
+		})
+	}
+}
+
+// BenchmarkGangWaits compares the decision for 1,000 members with one without the setting. Waiting is enough for
+// members of one CPU, and not for those of three.
+func BenchmarkGangWaits(b *testing.B) {
+	c := busyNodes(0.02)
+	for _, cpus := range []int64{1, 3} {
+		b.Run(fmt.Sprint("cpus=", cpus), func(b *testing.B) {
+			g := gangOf()
+			for i := range 1000 {
+				g.Members = append(g.Members, web(fmt.Sprint("new-", i), ""))
+				g.Members[i].Requests[preemption.CPU] = 1000 * cpus
+			}
+			timed := func(e *preemption.Evaluator) time.Duration {
+				start := time.Now()
+				same(b, len(must(e.PreemptGroup(b.Context(), c, g, nil)).Delete) == 0, cpus == 1 && e.WaitFor != nil)
+				return time.Since(start)
+			}
+			var with, without time.Duration
+			for b.Loop() {
+				with += timed(patientAt(0))
+				without += timed(new(preemption.Evaluator))
+			}
+			b.ReportMetric(float64(with)/float64(b.N), "ns/op")
+			b.ReportMetric(float64(with)/float64(without), "times-plain")
+		})
+	}
+}
