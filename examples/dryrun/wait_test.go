@@ -1,0 +1,44 @@
+package main
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+// Node a runs batch. On node b, an old pod of the preemptor's priority is terminating.
+func TestWaitingForAnOldPod(t *testing.T) {
+	const waits, evicts = "waiting on b []", "preempt on a [lab/batch]"
+	var batch, old, fresh *preemption.Pod
+	for _, tt := range []struct {
+		name   string
+		change func(b *node)
+		want   string
+	}{
+		{"it leaves enough room", func(*node) {}, waits},
+		{"it hangs", func(*node) { old.TerminatesAt = time.Now().Add(-time.Hour) }, evicts},
+		{"a lower nominee has its room", func(b *node) { b.nominated = []*preemption.Pod{pod("lower", "", 50, 1)} }, evicts},
+		{"the preemptor has waited elsewhere", func(*node) { fresh.NominatedNode = "a" }, evicts},
+		{"the victim is a placeholder", func(*node) { batch.Priority = -1 }, evicts},
+		{"nobody is left to evict", func(b *node) {
+			batch.Priority, fresh.NominatedNode, b.nominated = 100, "b", []*preemption.Pod{fresh}
+		}, waits},
+	} {
+		batch, old, fresh = pod("batch", "a", 10, 4), pod("old", "b", 100, 4), pod("new", "", 100, 4)
+		old.Termination, old.TerminatesAt = preemption.TerminatingOther, time.Now().Add(time.Minute)
+		var nodes []node
+		for _, p := range []*preemption.Pod{batch, old} {
+			nodes = append(nodes, node{Node: &preemption.Node{Name: p.NodeName, Allocatable: p.Requests}, pods: []*preemption.Pod{p}})
+		}
+		tt.change(&nodes[1])
+		outcome, c, err := preempt(fresh, nodes, nil)
+		if err != nil || c == nil {
+			t.Fatalf("%s: %s, %v", tt.name, outcome, err)
+		}
+		if got := fmt.Sprintf("%s on %s %v", outcome, c.Node.Name, c.Pods()); got != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
+		}
+	}
+}
