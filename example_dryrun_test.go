@@ -124,3 +124,69 @@ func ExampleNewDryRun_ownEligibilityAndOrder() {
 	// small: Success [lab/test]
 	// large: Unschedulable: too few GPUs []
 }
+
+// Machine b cannot free enough without a task of a higher priority than the victim on machine a. Its outline shows that,
+// so it gets no dry run.
+func ExampleSearchNodes() {
+	machines := []*machine{{"a", 8, []*task{{"serve", 500, 4}, {"test", 10, 4}}}, {"b", 8, []*task{{"index", 200, 8}}}}
+	pending := &task{"train", 1000, 4}
+	outline := func(m *machine, o *preemption.Outline) {
+		o.Lacks(int64(pending.gpus - m.free()))
+		for _, t := range m.tasks {
+			if t.priority < pending.priority {
+				o.Add(t.priority, asPod(t).Start, int64(t.gpus))
+			}
+		}
+	}
+	best, err := preemption.SearchNodes(machines, outline, func(m *machine) (*preemption.Candidate, error) {
+		fmt.Println("a dry run on", m.name)
+		c := caseOf(m, pending)
+		s, err := preemption.SelectVictimsOnNode(c)
+		if err != nil || !s.Status.Fits() {
+			return nil, err
+		}
+		return &preemption.Candidate{Node: c.Node, Victims: s.Victims, Violations: s.Violations}, nil
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	if best != nil {
+		fmt.Println("stop", best.Pods(), "on", best.Node.Name)
+	}
+
+	// Output:
+	// a dry run on a
+	// stop [lab/test] on a
+}
+
+// A job has 4 GPUs on each of two nodes, and is evicted whole. That frees only 4 on node a, so tune has to go too.
+func ExampleNewGroupVictim() {
+	a, b := &preemption.Node{Name: "a"}, &preemption.Node{Name: "b"}
+	workers := []*preemption.Pod{asPod(&task{"sweep-0", 10, 4}), asPod(&task{"sweep-1", 10, 4})}
+	sweep := preemption.NewGroupVictim("sweep", workers, []*preemption.Node{a, b})
+	tune := preemption.NewPodVictim(asPod(&task{"tune", 100, 4}), a)
+	pending := &task{"train", 1000, 8}
+
+	free := map[*preemption.Node]int{} // by node, because the dry run hears of the job's pod on b too
+	add := func(p *preemption.Pod, on *preemption.Node) error { free[on] -= p.Object.(*task).gpus; return nil }
+	remove := func(p *preemption.Pod, on *preemption.Node) error { free[on] += p.Object.(*task).gpus; return nil }
+	fits := func() (status preemption.Status, err error) {
+		if free[a] < pending.gpus {
+			status.Code = preemption.Unschedulable
+		}
+		return status, nil
+	}
+	s, err := preemption.SelectVictimsOnNode(preemption.NodeCase{
+		Preemptor: asPod(pending), Node: a, Victims: []*preemption.Victim{sweep, tune}, DryRun: preemption.NewDryRun(add, remove, fits),
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, v := range s.Victims {
+		fmt.Println("stop", v.Pods)
+	}
+
+	// Output:
+	// stop [lab/tune]
+	// stop [lab/sweep-0 lab/sweep-1]
+}

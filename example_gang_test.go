@@ -287,7 +287,7 @@ func ExamplePodGroup_shrinkButNeverEnd() {
 // Quotas count GPUs in thousandths. A filter adds that a share has to fit on one device: here 600 are
 // free, but on two. A nominee holds its device, so that nobody else takes it. examples/devices has
 // the whole cycle, with gangs and the check before binding.
-func ExampleQueue_sharedGPUs() {
+func ExamplePodsFilter() {
 	queues := []*preemption.Queue{{Name: "ads", Guarantee: gpus(1000)}, {Name: "research", Guarantee: gpus(1000)}}
 	device := map[string]int{"notebook": 0, "sweep": 1} // of every bound or nominated pod
 	c := gpuCluster(2000, queues, nil, job("research", "notebook", "n", 5, 700), job("research", "sweep", "n", 1, 700))

@@ -80,3 +80,40 @@ func ExampleSampling_tiesOnly() {
 
 	// Output: the choice varies: true
 }
+
+// A rollout has deleted one old pod of web, and has created two new ones. The first waits for that room. Only the second
+// evicts.
+func ExampleEndingWithin() {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	size, oneCPU := preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 110}, preemption.Resources{preemption.CPU: 1000}
+	cluster, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes: []*preemption.Node{{Name: "a", Allocatable: size}, {Name: "b", Allocatable: size}},
+		Pods: []*preemption.Pod{
+			{Namespace: "shop", Name: "batch", NodeName: "a", Priority: 10, Requests: oneCPU},
+			{
+				Namespace: "shop", Name: "web-old", NodeName: "b", Priority: 1000, Requests: oneCPU,
+				Termination: preemption.TerminatingOther, TerminatesAt: now.Add(30 * time.Second),
+			},
+		},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	var evaluator preemption.Evaluator
+	for _, name := range []string{"web-1", "web-2"} {
+		evaluator.WaitFor = preemption.EndingWithin(now, time.Minute)
+		r, err := evaluator.Preempt(context.Background(), cluster, &preemption.Pod{Namespace: "shop", Name: name, Priority: 1000, Requests: oneCPU})
+		if err != nil {
+			log.Fatal(err)
+		}
+		if err := cluster.Commit(r); err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(name, "is nominated to", r.Node.Name, "and waits for", r.Terminating, "and evicts", r.Delete)
+	}
+
+	// Output:
+	// web-1 is nominated to b and waits for [shop/web-old] and evicts []
+	// web-2 is nominated to a and waits for [] and evicts [shop/batch]
+}
