@@ -29,6 +29,8 @@ func TestGangWhoseMembersDisagreeIsNotTried(t *testing.T) {
 		{"a bound member's priority", gangOfTwo + nodeDoc("c1") + trainPod("worker", "c1", 200, ""), "worker has priority 200"},
 		{"a bound member's scheduler", gangOfTwo + nodeDoc("c1") + trainPod("worker", "c1", 100, "schedulerName: other"), "schedulerName other"},
 		{"a gated member", gangOfTwo + worker + trainPod("late", "", 100, hasGate), "late has scheduling gates, which hold back its whole PodGroup"},
+		{"a member without its claim", gangOfTwo + worker + trainPod("late", "", 100, "resourceClaims: [{name: gpu, resourceClaimName: gpu}]"),
+			"late lacks its ResourceClaims in the input, which holds back its whole PodGroup"},
 		{"a member that is being deleted", gangOfTwo + worker + marked(trainPod("old", "", 0, ""), beingDeleted), "old has priority 0.*create it anew"},
 		{"two policies", gangOfTwo + trainPod("worker", "", 100, neverPreempts), "worker has preemptionPolicy Never, but pod launcher"},
 		{"the group's policy", trainGroup(neverPreempts+"priority: 100") + worker, "PreemptLowerPriority, but its PodGroup train has Never"},
@@ -111,4 +113,9 @@ func TestManifestRemovesAGate(t *testing.T) {
 		{"it is removed", emptyNodes + gated, free, "simulate", 0, "1 pod started"},
 		{"it stays", emptyNodes + gated, gated, "simulate", 3, "it has scheduling gates"},
 	})
+}
+
+func TestBoundMemberWithoutItsClaimHoldsNobodyBack(t *testing.T) {
+	bound := nodeDoc("c1") + trainPod("worker", "c1", 100, "resourceClaims: [{name: gpu, resourceClaimName: gpu}]")
+	runCases(t, []commandCase{{"explain", fullNodes + gangOfTwo + bound + trainPod("launcher", "", 100, ""), "", "explain launcher", 0, "preemption makes room"}})
 }
