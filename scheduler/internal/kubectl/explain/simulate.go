@@ -64,7 +64,7 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	asked := q.subjects(s)
 	untried := slices.ContainsFunc(m.LeftOut, func(p *preemption.Pod) bool { return asked(p) && s.NotTried(p) != situation.BeingDeleted })
 	short := q.short(s, r, x.Consequences)
-	x.AllRun = r.End != simulate.Repeats && len(r.Blocked) == 0 && len(short) == 0 && !(untried && s.Manifest != nil)
+	x.AllRun = r.End != simulate.Repeats && DrainBlockers(x.Consequences) == 0 && len(short) == 0 && !(untried && s.Manifest != nil)
 	x.NoneTried = untried && len(s.Drained)+len(s.Failed) == 0 && len(short) == 0
 	for i := range r.Pods {
 		p := &r.Pods[i]
