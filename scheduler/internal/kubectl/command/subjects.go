@@ -68,11 +68,17 @@ func (o *explainOptions) explainPod(ctx context.Context, s *situation.Situation,
 		if err := s.Withdraw(pod); err != nil {
 			return err
 		}
-		plan := &workload.Plan{Index: workload.NewIndex(s), Pods: workload.Copies(s, pod, cs.replicas)}
+		plan, err := workload.PlanOf(s, workload.Copies(s, pod, cs.replicas)...)
+		if err != nil {
+			return err
+		}
 		return o.explainQueue(ctx, s, explain.Queue{Plan: plan}, out)
 	}
 	if cs.unfold {
-		plan := &workload.Plan{Index: workload.NewIndex(s), Pods: []*preemption.Pod{pod}}
+		plan, err := workload.PlanOf(s, pod)
+		if err != nil {
+			return err
+		}
 		return o.explainPlayed(ctx, s, explain.Queue{Plan: plan}, whatIf, out)
 	}
 	r, err := explain.Pod(ctx, s, pod, whatIf)
@@ -126,8 +132,12 @@ func (o *explainOptions) explainGroup(ctx context.Context, s *situation.Situatio
 		return err
 	}
 	if cs.unfold {
+		plan, err := workload.PlanOf(s)
+		if err != nil {
+			return err
+		}
 		member := func(p *preemption.Pod) bool { return p.Namespace == g.Namespace && p.Group == g.Name }
-		return o.explainQueue(ctx, s, explain.Queue{Plan: &workload.Plan{Index: workload.NewIndex(s)}, Wanted: member}, out)
+		return o.explainQueue(ctx, s, explain.Queue{Plan: plan, Wanted: member}, out)
 	}
 	e, err := explain.Group(ctx, s, g)
 	if err != nil {

@@ -50,6 +50,7 @@ func TestLive(t *testing.T) {
 		})
 	}
 	t.Run("admission", c.compareAdmission)
+	t.Run("finished pods", c.compareFinishedPods)
 	t.Run("refusals", c.compareRefusals)
 	t.Run("server-side apply", c.compareServerSideApply)
 	t.Run("a switch to Recreate", c.compareSwitchToRecreate)

@@ -47,7 +47,11 @@ func simulateWithoutManifest(ctx context.Context, s *situation.Situation) (*simu
 	if err != nil {
 		return nil, nil, err
 	}
-	m, err := predict.Everything(s, &workload.Plan{Index: workload.NewIndex(s)})
+	plan, err := workload.PlanOf(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	m, err := predict.Everything(s, plan)
 	if err != nil {
 		return nil, nil, err
 	}
