@@ -181,7 +181,7 @@ func (d *diagnosis) heldBy(n *preemption.Node, victims []localVictim, withoutAll
 	for i, v := range victims {
 		assessments[i] = d.assess(v.Victim)
 	}
-	protection := protectionOf(assessments)
+	protection := d.guard.protectionOf(assessments)
 	var gone []localVictim
 	for _, rule := range slices.Compact(slices.Sorted(slices.Values(protection.rules))) {
 		for i, v := range victims {

@@ -178,7 +178,7 @@ func (l *Ledger) recount(pdbs []*policyv1.PodDisruptionBudget) {
 			continue
 		}
 		if l.budgets == before { // callers may still be reading it
-			l.budgets = &Budgets{maps.Clone(before.byName), before.index}
+			l.budgets = &Budgets{byName: maps.Clone(before.byName), index: before.index}
 		}
 		l.budgets.byName[b.Name()] = b
 	}

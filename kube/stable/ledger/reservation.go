@@ -76,7 +76,7 @@ func (r *Reservation) Live(pdbs []*policyv1.PodDisruptionBudget, victims []*v1.P
 			byName[nameOf(pdb)] = r.ledger.count(pdb, own)
 		}
 	}
-	return &Budgets{byName, newIndex(covering)}
+	return &Budgets{byName: byName, index: newIndex(covering)}
 }
 
 // Admit takes note that the Eviction API has admitted the victim's eviction and then found the pod
