@@ -20,8 +20,8 @@ const (
 	retryParts = 2
 	// batchTime is how long the attempts of a batch should take together.
 	batchTime = retryPeriod / retryParts
-	// shortestCycle is the least that a retry is expected to take. The filters' time is known only afterwards.
-	shortestCycle = 10 * time.Millisecond
+	// shortestFiltering is the least time that a retry is expected to take before PostFilter.
+	shortestFiltering = 10 * time.Millisecond
 	// longestFiltering limits what counts of the time from an activation until PostFilter. A pod that takes
 	// longer has most likely waited behind other pods.
 	longestFiltering = time.Second
@@ -29,9 +29,9 @@ const (
 
 // A retry is a preemptor's way from being due to its next attempt.
 type retry struct {
-	due       time.Time     // since when it has waited for its activation, or zero
-	activated time.Time     // zero unless the attempt after an activation is still to come
-	lastCycle time.Duration // how long its last attempt has kept the scheduler busy
+	due        time.Time     // since when it has waited for its activation, or zero
+	activated  time.Time     // zero unless the attempt after an activation is still to come
+	postFilter time.Duration // how long its last attempt has taken
 }
 
 func (r *retry) request(now time.Time) {
@@ -51,7 +51,8 @@ type activations struct {
 	mu          sync.Mutex // taken before the lock of any preemptor
 	ration      ration
 	batches     int
-	lastAttempt time.Time // when it ended
+	lastAttempt time.Time     // when it ended
+	filtering   time.Duration // how long the last retry has taken before PostFilter
 }
 
 // A duePreemptor has what orders a preemptor, so that sorting needs no lock.
@@ -92,12 +93,13 @@ func (s *siblings) takeBatch() map[string]*v1.Pod {
 		p := due[i].preemptor
 		p.mu.Lock()
 		p.retry.due, p.retry.activated = time.Time{}, now
-		expected += max(p.retry.lastCycle, shortestCycle)
+		expected += max(a.filtering, shortestFiltering) + p.retry.postFilter
 		for _, pod := range p.pods {
 			batch[string(pod.UID)] = pod
 		}
 		p.mu.Unlock()
 	}
+	a.filtering /= 2 // pods that fit never reach PostFilter, so one slow retry would keep all their batches small
 	return batch
 }
 
@@ -120,13 +122,13 @@ func (s *siblings) timeAttempt(t turn) {
 	defer a.mu.Unlock()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	began := t.began
 	if activated := p.retry.activated; !activated.IsZero() && !activated.After(t.began) {
 		// A PostFilter plugin is not told when the cycle began. This is the earliest that it can have.
-		began = slices.MaxFunc([]time.Time{activated, a.lastAttempt, t.began.Add(-longestFiltering)}, time.Time.Compare)
+		began := slices.MaxFunc([]time.Time{activated, a.lastAttempt, t.began.Add(-longestFiltering)}, time.Time.Compare)
 		a.ration.charge(began, retryParts, retryPeriod)
+		a.filtering = t.began.Sub(began)
 		p.retry.activated = time.Time{}
 	}
-	p.retry.lastCycle = time.Since(began)
+	p.retry.postFilter = time.Since(t.began)
 	a.lastAttempt = time.Now()
 }
