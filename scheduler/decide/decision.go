@@ -44,11 +44,12 @@ const (
 	Preempts                  // clearing a node helps
 	Unhelpful                 // nothing that may be evicted helps
 	Ineligible                // the pod may not preempt now
+	Waits                     // terminating pods leave enough room on Node; see [Policy.WaitForTerminating]
 )
 
-// String returns "left", "preempts", "unhelpful" or "ineligible".
+// String returns "left", "preempts", "unhelpful", "ineligible" or "waits".
 func (o Outcome) String() string {
-	return [...]string{"left", "preempts", "unhelpful", "ineligible"}[o]
+	return [...]string{"left", "preempts", "unhelpful", "ineligible", "waits"}[o]
 }
 
 // Agreement is what kube-scheduler makes of a decision.

@@ -37,14 +37,14 @@ type profileFilter struct {
 // Name returns the name of the extension point; statuses name the plugin.
 func (f *profileFilter) Name() string { return "Filter" }
 
-func (f *profileFilter) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
+func (f *profileFilter) Prepare(_ *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
 	switch {
 	case f.listed && len(f.plugins) == 0:
 		return nil, nil
 	case f.ofNode():
 		return nodePrepared{f}, nil
 	}
-	return f, nil
+	return f.preparedFor(view)
 }
 
 // ofNode reports whether there are filters, and the pods on a node make no

@@ -28,7 +28,7 @@ type ShadowResult string
 const (
 	ShadowSame         ShadowResult = "same"          // evicted these victims, or equally good ones
 	ShadowOtherVictims ShadowResult = "other_victims" // evicted others
-	ShadowHeldBack     ShadowResult = "held_back"     // evicted none
+	ShadowHeldBack     ShadowResult = "held_back"     // evicted none, because of a protection or a wait
 	ShadowUnknown      ShadowResult = "unknown"       // the library does not decide, as for a pod group
 )
 
@@ -36,7 +36,7 @@ const (
 func (a *attempt) shadow() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decide()
 	a.turn.preemptor.intend(a.decision)
-	a.guard, a.decision = nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
+	a.guard, a.awaited, a.decision = nil, nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
 	return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 }
 
@@ -79,12 +79,12 @@ func (r *round) reportShadow(ctx context.Context) {
 	if g != nil && g.budgets != nil {
 		violations, violated = g.budgets.Violations(victims), g.budgets.Tally().Try(evicted)
 		saved := g.budgets.Violations(evicted) - intent.Violations
-		if saved > 0 && (g.respects() || intent.Outcome == Preempts) {
+		if saved > 0 && (g.respects() || intent.Outcome == Preempts || intent.Outcome == Waits) {
 			report.Spared[RuleBudgets] = saved
 		}
 	}
 	switch {
-	case intent.Outcome == Unhelpful:
+	case intent.Outcome == Unhelpful, intent.Outcome == Waits:
 		report.Result = ShadowHeldBack
 	case intent.Outcome != Preempts:
 	case len(report.Spared) == 0 && !r.shadow.spares && equallyGood(g, intent, victims, violations):
@@ -94,7 +94,7 @@ func (r *round) reportShadow(ctx context.Context) {
 	}
 	if report.Result == ShadowHeldBack || report.Result == ShadowOtherVictims || len(report.Spared) > 0 {
 		klog.FromContext(ctx).Info("The shadow policy would have decided otherwise",
-			"preemptor", klog.KObj(r.preemptor), "result", report.Result,
+			"preemptor", klog.KObj(r.preemptor), "result", report.Result, "policyOutcome", intent.Outcome,
 			"node", c.Name(), "victims", klog.KObjSlice(victims), "policyNode", intent.Node, "policyVictims", klog.KObjSlice(intent.Victims),
 			"violatedPDBs", namesOf(slices.Values(violated), (*ledger.Budget).Name), "violationsSaved", report.Spared[RuleBudgets], "minRunTime", report.Spared[RuleMinRunTime], "neverEvict", report.Spared[RuleNeverEvict])
 	}

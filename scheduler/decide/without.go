@@ -11,6 +11,8 @@ import (
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
+
+	"example.com/preemption"
 )
 
 // These functions look at the cluster as it will be when some pods are gone.
@@ -32,36 +34,103 @@ func (d *Decider) without(ctx context.Context, pods []*v1.Pod, do func()) (err e
 	return nil
 }
 
-// nodeWithout returns copies of the cycle's state and of a node, without these pods of that node.
-func (a *attempt) nodeWithout(pods []*v1.Pod) (fwk.CycleState, fwk.NodeInfo, error) {
-	info, err := a.handle.SnapshotSharedLister().NodeInfos().Get(pods[0].Spec.NodeName)
-	if err != nil {
-		return nil, nil, err
-	}
-	cycle, node := a.cycle.Clone(), info.Snapshot()
+// A laterCycle has copies of a cycle's state and of the nodes that lose pods.
+type laterCycle struct {
+	cycle fwk.CycleState
+	nodes map[string]fwk.NodeInfo
+}
+
+// cycleWithout returns the preemptor's cycle without these pods of the snapshot.
+func cycleWithout(ctx context.Context, handle fwk.Handle, cycle fwk.CycleState, preemptor *v1.Pod, pods []*v1.Pod) (laterCycle, error) {
+	later := laterCycle{cycle.Clone(), map[string]fwk.NodeInfo{}}
 	skipped := cycle.GetSkipFilterPlugins()
-	for _, p := range info.GetPods() {
-		if !slices.Contains(pods, p.GetPod()) {
+	withSpread := skipped.Union(sets.New(names.PodTopologySpread))
+	for _, pod := range pods {
+		node, err := later.copyOfNode(handle, pod.Spec.NodeName)
+		if err != nil {
+			return laterCycle{}, err
+		}
+		i := slices.IndexFunc(node.GetPods(), func(p fwk.PodInfo) bool { return p.GetPod() == pod })
+		if i < 0 { // it is named twice
 			continue
 		}
-		if err := node.RemovePod(klog.FromContext(a.ctx), p.GetPod()); err != nil {
-			return nil, nil, err
+		info := node.GetPods()[i]
+		if err := node.RemovePod(klog.FromContext(ctx), pod); err != nil {
+			return laterCycle{}, err
 		}
-		if !running(p.GetPod()) { // topology spread has not counted it, but would subtract it
-			cycle.SetSkipFilterPlugins(skipped.Union(sets.New(names.PodTopologySpread)))
+		later.nodes[pod.Spec.NodeName] = node
+		if terminating(pod) { // topology spread has not counted it, but would subtract it
+			later.cycle.SetSkipFilterPlugins(withSpread)
 		}
-		if status := a.handle.RunPreFilterExtensionRemovePod(a.ctx, cycle, a.pod, p, node); !status.IsSuccess() {
-			return nil, nil, status.AsError()
+		if status := handle.RunPreFilterExtensionRemovePod(ctx, later.cycle, preemptor, info, node); !status.IsSuccess() {
+			return laterCycle{}, status.AsError()
 		}
-		cycle.SetSkipFilterPlugins(skipped)
+		later.cycle.SetSkipFilterPlugins(skipped)
 	}
-	return cycle, node, nil
+	return later, nil
+}
+
+func (l laterCycle) copyOfNode(handle fwk.Handle, name string) (fwk.NodeInfo, error) {
+	if node := l.nodes[name]; node != nil {
+		return node.Snapshot(), nil
+	}
+	node, err := handle.SnapshotSharedLister().NodeInfos().Get(name)
+	if err != nil {
+		return nil, err
+	}
+	return node.Snapshot(), nil
 }
 
 // fitsWithout reports whether the pod would be feasible without these pods, which are on one node.
 func (a *attempt) fitsWithout(pods []*v1.Pod) bool {
-	cycle, node, err := a.nodeWithout(pods)
-	return err == nil && a.handle.RunFilterPluginsWithNominatedPods(a.ctx, cycle, a.pod, node).IsSuccess()
+	return a.fitsOnWithout(pods[0].Spec.NodeName, pods)
+}
+
+// fitsOnWithout reports whether a node would be feasible without these pods, which may be on any nodes.
+func (a *attempt) fitsOnWithout(name string, pods []*v1.Pod) bool {
+	later, err := cycleWithout(a.ctx, a.handle, a.cycle, a.pod, pods)
+	if err != nil {
+		return false
+	}
+	node, err := later.copyOfNode(a.handle, name)
+	return err == nil && a.handle.RunFilterPluginsWithNominatedPods(a.ctx, later.cycle, a.pod, node).IsSuccess()
+}
+
+// A laterFilter is the profile's filters for a view that lacks some pods. The plugins read the cycle's state and
+// not the view, so those pods are removed from a copy of it.
+type laterFilter struct {
+	*profileFilter
+	later laterCycle
+}
+
+func (f *profileFilter) preparedFor(view preemption.View) (preemption.Prepared, error) {
+	gone := missingFrom(view, f.state.cluster)
+	if len(gone) == 0 {
+		return f, nil
+	}
+	later, err := cycleWithout(f.ctx, f.handle, f.clone(), f.pod, objectsOf(gone))
+	return laterFilter{f, later}, err
+}
+
+func missingFrom(view preemption.View, c *preemption.Cluster) (gone []*preemption.Pod) {
+	if view == preemption.View(c) {
+		return nil
+	}
+	for _, n := range c.Nodes() {
+		if all, left := c.PodsOn(n), view.PodsOn(n); len(left) < len(all) {
+			stays := func(p *preemption.Pod) bool { return slices.Contains(left, p) }
+			gone = append(gone, slices.DeleteFunc(slices.Clone(all), stays)...)
+		}
+	}
+	return gone
+}
+
+func (f laterFilter) Begin(n *preemption.Node) (preemption.DryRun, error) {
+	info, err := f.later.copyOfNode(f.handle, n.Name)
+	if err != nil {
+		return nil, err
+	}
+	return &podRun{profileFilter: f.profileFilter, main: info, own: trial{f.later.cycle.Clone(), info.Snapshot()}}, nil
 }
 
 // groupFitsWithout is fitsWithout for a pod group.

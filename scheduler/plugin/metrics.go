@@ -15,7 +15,7 @@ import (
 var (
 	decisions = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "decisions_total", StabilityLevel: metrics.ALPHA,
-		Help: "Decisions by outcome: preempts, unhelpful, ineligible, or left to kube-scheduler's own search.",
+		Help: "Decisions by outcome: preempts, waits (for terminating pods), unhelpful, ineligible, or left to kube-scheduler's own search.",
 	}, []string{"profile", "outcome"})
 	latency = metrics.NewHistogramVec(&metrics.HistogramOpts{
 		Subsystem: subsystem, Name: "decision_duration_seconds", StabilityLevel: metrics.ALPHA,
@@ -59,7 +59,7 @@ var (
 	}, []string{"profile"})
 	shadowDecisions = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "shadow_decisions_total", StabilityLevel: metrics.ALPHA,
-		Help: "Preemptions in shadow mode by what the policy would have done: same, other_victims, held_back or unknown.",
+		Help: "Preemptions in shadow mode by what the policy would have done: same, other_victims, held_back (by a protection or a wait) or unknown.",
 	}, []string{"profile", "result"})
 	shadowSpared = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "shadow_spared_total", StabilityLevel: metrics.ALPHA,
@@ -79,7 +79,7 @@ type observer struct{ profile string }
 // newObserver creates every series, since a rate cannot show a counter's first increase otherwise.
 func newObserver(profile string) observer {
 	register()
-	for _, outcome := range []decide.Outcome{decide.Left, decide.Preempts, decide.Unhelpful, decide.Ineligible} {
+	for _, outcome := range []decide.Outcome{decide.Left, decide.Preempts, decide.Unhelpful, decide.Ineligible, decide.Waits} {
 		decisions.WithLabelValues(profile, outcome.String())
 	}
 	for _, phase := range []string{"following", "deciding", "checking"} {

@@ -257,6 +257,19 @@ func (c *cluster) finish(pod v1.Pod) {
 	}
 }
 
+// startIfBound does a kubelet's part in a pod's start.
+func (c *cluster) startIfBound(pod v1.Pod) {
+	if !running(pod) || pod.Status.Phase != v1.PodPending {
+		return
+	}
+	pod.Status.Phase, pod.Status.StartTime = v1.PodRunning, new(metav1.Now())
+	pod.Status.Conditions = append(pod.Status.Conditions, v1.PodCondition{Type: v1.PodReady, Status: v1.ConditionTrue, LastTransitionTime: metav1.Now()})
+	_, err := c.client.CoreV1().Pods(namespace).UpdateStatus(c.t.Context(), &pod, metav1.UpdateOptions{})
+	if !apierrors.IsConflict(err) {
+		c.check(err)
+	}
+}
+
 // awaitRunning lets victims terminate until so many pods of a name prefix run.
 func (c *cluster) awaitRunning(prefix string, n int) {
 	c.t.Helper()

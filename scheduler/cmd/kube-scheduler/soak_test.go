@@ -209,17 +209,10 @@ func (s *soak) kubelet() []v1.Pod {
 	defer s.mu.Unlock()
 	pods := s.pods()
 	for _, pod := range pods {
-		switch {
-		case pod.DeletionTimestamp != nil && rand.IntN(4) == 0:
+		if pod.DeletionTimestamp != nil && rand.IntN(4) == 0 {
 			s.finish(pod)
-		case running(pod) && pod.Status.Phase == v1.PodPending:
-			pod.Status.Phase, pod.Status.StartTime = v1.PodRunning, new(metav1.Now())
-			pod.Status.Conditions = append(pod.Status.Conditions, v1.PodCondition{Type: v1.PodReady, Status: v1.ConditionTrue})
-			_, err := s.client.CoreV1().Pods(namespace).UpdateStatus(s.t.Context(), &pod, metav1.UpdateOptions{})
-			if !apierrors.IsConflict(err) {
-				s.check(err)
-			}
 		}
+		s.startIfBound(pod)
 	}
 	return pods
 }
