@@ -8,6 +8,10 @@ import (
 
 // preempt carries out what the evaluator has decided for a pod.
 func (s *Simulation) preempt(t *task, l *life, r *preemption.Result) error {
+	if r.Reason != "" {
+		s.await(t, []preemption.Assignment{{Pod: l.pod, Node: r.Node}}, r.Terminating, r.Reason)
+		return s.cluster.Commit(r)
+	}
 	moves := l.node != "" && l.node != r.Node.Name
 	at := s.record(Preemption{By: l.pod, Node: r.Node.Name, Victims: r.Delete, Waiting: r.Terminating, Borrowings: r.Borrowings, Parent: l.cause, line: l.index})
 	victims := s.victims(r.Delete)
@@ -82,6 +86,11 @@ func (s *Simulation) evict(v *life, at int) error {
 			t.reason = fmt.Sprintf("its victim %s is a static pod, which keeps running", v.pod)
 		}
 		return s.cluster.UpdatePod(v.pod)
+	}
+	deleted := *s.cluster.Pod(v.pod.Namespace, v.pod.Name)
+	deleted.TerminatesAt = s.clock().Add(deleted.GracePeriod) // a commit knows no time
+	if err := s.cluster.UpdatePod(&deleted); err != nil {
+		return err
 	}
 	s.leave(v)
 	s.move(v, phaseTerminating, v.node)

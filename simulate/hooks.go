@@ -18,7 +18,8 @@ type Hooks struct {
 	// creates. It returns the pod to create, under the same name, or why there is none. A
 	// workload tries again when another pod is gone.
 	Admit func(p *preemption.Pod) (admitted *preemption.Pod, refusal string, err error)
-	// Configure may change the evaluator for one scheduling cycle.
+	// Configure may change the evaluator for one scheduling cycle. Create settings that depend on the
+	// time here, such as [preemption.EndingWithin], because those of the [Policy] never see the clock move.
 	Configure func(e *preemption.Evaluator, p *preemption.Pod, now time.Time)
 	// Decided sees each scheduling cycle before it takes effect.
 	Decided func(Decision) error

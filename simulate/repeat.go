@@ -87,6 +87,9 @@ func (s *Simulation) state() string {
 		}
 		if t := l.task; t != nil {
 			put(" again %d after %d", max(t.last+t.backOff()-s.now, 0), t.backOff())
+			if t.alarm != nil {
+				put(" alarm %d", t.alarm.at-s.now)
+			}
 			if t.item != nil {
 				put(" at %d", t.item.at-s.now)
 			}

@@ -1,0 +1,80 @@
+package simulate_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/simulate"
+)
+
+func sized(name, node string, priority int32, cpu int64) *preemption.Pod {
+	return &preemption.Pod{Name: name, NodeName: node, Priority: priority, Requests: preemption.Resources{preemption.CPU: cpu}, GracePeriod: 30 * time.Second}
+}
+
+// After an hour, old is deleted from n1 and new arrives. It could evict batch from n2.
+func TestWaitForFollowsTheClock(t *testing.T) {
+	const start, s = time.Hour, time.Second
+	hangs := func(w *simulate.World) {
+		w.Condition = func(p *preemption.Pod) simulate.Condition {
+			return map[string]simulate.Condition{"old": simulate.Stuck}[p.Name]
+		}
+	}
+	for _, test := range []struct {
+		name    string
+		change  func(*simulate.World)
+		victims []string
+		placed  time.Duration // after its arrival; nothing happens later
+	}{
+		{"waiting is enough", func(*simulate.World) {}, nil, 30 * s},
+		{"without the setting", func(w *simulate.World) { w.Hooks.Configure = nil }, []string{"batch"}, 30 * s},
+		{"the old pod hangs", hangs, []string{"batch"}, 71 * s},
+		{"it hangs, but other room appears", func(w *simulate.World) {
+			hangs(w)
+			w.Departures = []simulate.Departure{{At: start + 5*s, Name: "batch"}}
+		}, nil, 5 * s},
+		{"it is another pod's victim", func(w *simulate.World) {
+			urgent := sized("urgent", "", 200, 1)
+			urgent.NodeSelector = map[string]string{"name": "n1"}
+			w.Deletions, w.Arrivals = nil, append(w.Arrivals, simulate.Arrival{At: start - 10*s, Pod: urgent})
+		}, []string{"old"}, 20 * s},
+		{"grace periods are skipped", func(w *simulate.World) { w.SkipGrace, w.SkipBackOff = true, true }, nil, 0},
+	} {
+		for _, group := range []string{"", "gang"} {
+			t.Run(test.name+"/"+group, func(t *testing.T) {
+				state := preemption.ClusterState{Pods: []*preemption.Pod{sized("old", "n1", 100, 2), sized("batch", "n2", 1, 2)}}
+				for _, name := range []string{"n1", "n2"} {
+					size := preemption.Resources{preemption.CPU: 2, preemption.PodCount: 9}
+					state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"name": name}, Allocatable: size})
+				}
+				pod := sized("new", "", 100, 1)
+				pod.Group = group
+				w := simulate.World{
+					Cluster: fixture.NewCluster(t, state), Gangs: []*preemption.Gang{{Name: "gang", Priority: 100, MinCount: 1}},
+					Deletions: []simulate.Deletion{{At: start, Name: "old"}}, Arrivals: []simulate.Arrival{{At: start, Pod: pod}},
+				}
+				w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+					e.WaitFor = preemption.EndingWithin(now, time.Minute)
+				}
+				test.change(&w)
+				r, err := simulate.Run(t.Context(), w)
+				if err != nil {
+					t.Fatal(err)
+				}
+				var victims []string
+				for _, p := range r.Preemptions {
+					for _, v := range p.Victims {
+						victims = append(victims, v.Name)
+					}
+				}
+				end := r.Pods[slices.IndexFunc(r.Pods, func(p simulate.PodReport) bool { return p.Pod.Name == "new" })]
+				if !slices.Equal(victims, test.victims) || len(r.Preemptions) != len(victims) || end.First != start+test.placed || r.At != end.First {
+					t.Errorf("want the victims %v and a node after %v, but %s:\n%s", test.victims, test.placed, r.Ending(), strings.Join(r.Descriptions(), "\n"))
+				}
+			})
+		}
+	}
+}
