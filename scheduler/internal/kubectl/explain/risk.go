@@ -156,6 +156,9 @@ func preemptors(ctx context.Context, s *situation.Situation, e *explanation.Evic
 	isPod := func(p *preemption.Pod) bool { return p.Object == pod.Object } // a change of readiness makes a copy
 	hasPod := func(v *preemption.Victim) bool { return slices.ContainsFunc(v.Pods, isPod) }
 	m.Observe = func(d simulate.Decision) error {
+		if OnlyWaits(d.Result) {
+			return nil
+		}
 		p := d.Pods[0]
 		x := explanation.Preemptor{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Would: slices.ContainsFunc(d.Victims(), hasPod)}
 		if d.Gang != nil {
@@ -168,7 +171,7 @@ func preemptors(ctx context.Context, s *situation.Situation, e *explanation.Evic
 			if err != nil {
 				return err
 			}
-			if slices.ContainsFunc(here.Victims, hasPod) {
+			if slices.ContainsFunc(preempted(here), hasPod) {
 				x.Instead = d.Result.Node.Name
 			}
 		}

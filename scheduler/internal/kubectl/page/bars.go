@@ -62,7 +62,11 @@ func scarcest(s *situation.Situation, r *explain.Report) string {
 func bars(s *situation.Situation, r *explain.Report, resource string) (list []bar, more int) {
 	victims := make(map[*preemption.Node]map[*preemption.Pod]bool)
 	var order []*preemption.Node
-	for _, c := range text.Ranked(r.Examination) {
+	cleared := text.Ranked(r.Examination)
+	if r.OnlyWaits() { // the awaited pods are drawn in the place of victims
+		cleared = []*preemption.Candidate{{Node: r.Examination.Node, Victims: r.Examination.Victims}}
+	}
+	for _, c := range cleared {
 		order = append(order, c.Node)
 		victims[c.Node] = make(map[*preemption.Pod]bool)
 		for _, p := range c.Pods() {
@@ -131,7 +135,10 @@ func barOf(s *situation.Situation, r *explain.Report, n *preemption.Node, victim
 	for _, p := range pods {
 		amount := p.Requests[resource]
 		label := fmt.Sprintf("%s, priority %d, %s %s", p, p.Priority, resource, explain.UnitFor(resource, amount).Up(amount))
-		if victims[p] {
+		switch {
+		case victims[p] && r.OnlyWaits():
+			label += ", terminating"
+		case victims[p]:
 			label += ", a victim"
 		}
 		words = append(words, label)

@@ -29,7 +29,7 @@ var page = template.Must(template.New("page").Parse(source))
 // content is what the page shows.
 type content struct {
 	Title, Subject, Verdict string
-	Spares                  bool
+	Spares, OnlyWaits       bool
 	WhatIf                  string
 	State                   string
 	Victims                 []victim
@@ -95,8 +95,9 @@ func contentOf(ctx context.Context, s *situation.Situation, r *explain.Report) *
 		Rules:   e.KubernetesVersion,
 		When:    s.Now.UTC().Format("2 January 2006, 15:04 MST"),
 
-		Refusals: text.Refusals(r),
-		Warnings: e.Warnings,
+		OnlyWaits: r.OnlyWaits(),
+		Refusals:  text.Refusals(r),
+		Warnings:  e.Warnings,
 	}
 	if e.WhatIf != nil {
 		c.WhatIf = e.WhatIf.Change

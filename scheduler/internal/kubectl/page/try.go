@@ -52,7 +52,10 @@ func toGetANode(ctx context.Context, s *situation.Situation, r *explain.Report, 
 		change := name + "=" + amount
 		if got := try(ctx, s, pod, change); got != nil {
 			text := fmt.Sprintf("Ask for less: with %s %s it fits on node %s", amount, name, got.Node.Name)
-			if got.Outcome == preemption.OutcomePreempt {
+			switch {
+			case explain.OnlyWaits(got):
+				text += " once the terminating pods are gone"
+			case got.Outcome == preemption.OutcomePreempt:
 				text += " once pods of lower priority there are gone"
 			}
 			list = append(list, suggestion{text + ".", ask + " --what-if " + change})

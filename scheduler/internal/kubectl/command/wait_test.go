@@ -1,0 +1,59 @@
+package command
+
+import (
+	"strings"
+	"testing"
+)
+
+// An old pod leaves a1 in 20 seconds. Its successor has the same priority, and could evict batch-1 from b1.
+func TestWaitForTerminating(t *testing.T) {
+	profile := func(args string) string {
+		return " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{"+
+			"plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}, pluginConfig: [{name: Preemption, args: {"+args+"}}]}]")
+	}
+	waiting := profile("waitForTerminating: 1m")
+	base := nodesAtNoon + podDoc("batch-1", "Deployment", "b1", 1, 4, "")
+	old, successor := podDoc("web-1", "Deployment", "a1", 100, 4, ""), podDoc("web-2", "Deployment", "", 100, 4, "")
+	leaving := base + marked(old, inTwenty)
+	cluster := leaving + successor
+	stuck := marked(podDoc("log-1", "Deployment", "a1", 100, 0, ""), longAgo)
+	stuckVictim := withStatus(stuck, `conditions: [{type: DisruptionTarget, status: "True", reason: PreemptionByScheduler}]`)
+	gang := leaving + strings.Replace(gangOfTwo, "minCount: 2", "minCount: 1", 1) + trainPod("worker", "", 100, "")
+	web := func(cpu int) string {
+		return doc("apps/v1 Deployment", "web", "spec: {strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}, template: "+templateOf("web", cpu, "")+"}")
+	}
+	const (
+		verdict = "It fits on node a1 once.*default/web-1, at most 20s more. It waits, and evicts nobody."
+		inShort = "it waits for terminating pods on node a1, and evicts nobody"
+		evicts  = "^pod/batch-1\n"
+	)
+	runCases(t, []commandCase{
+		{"text", cluster, "", "explain web-2" + waiting, 0, verdict},
+		{"HTML", cluster, "", "explain web-2 -o html" + waiting, 0, verdict + ".*it fits beside the pods that stay.*web-1, priority 100, cpu 4, terminating"},
+		{"JSON", cluster, "", "explain web-2 -o jsonpath={.state},{.node},{.victims},{.waitsFor[*].name}" + waiting, 0, `^fits-once-gone,a1,\[\],web-1`},
+		{"other arguments", cluster, "", "explain web-2 --victims best" + profile("waitForTerminating: 1m, spareLastReplicas: true, sparePinned: true"), 0, verdict},
+		{"beside a stuck pod that is no victim", cluster + stuck, "", "explain web-2" + waiting, 0, verdict},
+		{"what if", cluster, "", "explain web-2 --what-if cpu=9" + waiting, 1, inShort},
+		{"lowest priority", cluster, "", "explain web-2 --min-priority" + waiting, 0, "2: " + inShort},
+		{"queue", cluster, "", "explain --all-pending" + waiting, 0, "fits once others are gone +a1 +0 +<none>"},
+		{"simulate", cluster, "", "simulate" + waiting, 0, "1 pod started, 0 evicted.*after 20s: 0 preemptions"},
+		{"can-evict", cluster, "", "can-evict batch-1 -o jsonpath={.preemptors}" + waiting, 0, `^\[\]`},
+		{"can-evict for the awaited pod", cluster, "", "can-evict web-1 -o jsonpath={.preemptors}" + waiting, 0, `^\[\]`},
+		{"capacity", leaving, "", "capacity --priority 100 --requests cpu=2 -o jsonpath={.free},{.withPreemption},{.victims[*].name};" + waiting, 0,
+			"^0,4,batch-1;.*evict nobody: 2"},
+		{"a rollout", base + old + web(4), web(3), "simulate" + waiting, 0, "1 pod started, 0 evicted"},
+
+		{"that rollout without the argument", base + old + web(4), web(3), "simulate -o name" + profile(""), 0, evicts},
+		{"too little patience", cluster, "", "explain web-2 -o name" + profile("waitForTerminating: 10s"), 0, evicts},
+		{"shadow mode", cluster, "", "explain web-2 -o name" + profile("waitForTerminating: 1m, shadow: true"), 0, evicts},
+		{"an overdue pod", base + marked(old, longAgo) + successor, "", "simulate -o name" + waiting, 0, evicts},
+		{"beside a stuck victim", cluster + stuckVictim, "", "explain web-2 -o name" + waiting, 0, evicts},
+		{"a pod group", gang, "", "explain worker -o name" + waiting, 0, evicts},
+		{"a simulated pod group", gang, "", "simulate -o name" + waiting, 0, evicts},
+	})
+	runSilentCases(t, []commandCase{
+		{"no victim in the text", cluster, "", "explain web-2" + waiting, 0, "(?i)victim|candidate"},
+		{"none on the page", cluster, "", "explain web-2 -o html" + waiting, 0, "(?i)victims|a victim"},
+		{"no name", cluster, "", "explain web-2 -o name" + waiting, 0, "pod/"},
+	})
+}
