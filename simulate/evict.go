@@ -87,11 +87,7 @@ func (s *Simulation) evict(v *life, at int) error {
 		}
 		return s.cluster.UpdatePod(v.pod)
 	}
-	deleted := *s.cluster.Pod(v.pod.Namespace, v.pod.Name)
-	deleted.TerminatesAt = s.clock().Add(deleted.GracePeriod) // a commit knows no time
-	if err := s.cluster.UpdatePod(&deleted); err != nil {
-		return err
-	}
+	s.undated = append(s.undated, dueVictim{v, s.clock().Add(v.pod.GracePeriod)})
 	s.leave(v)
 	s.move(v, phaseTerminating, v.node)
 	return s.replace(v, at)

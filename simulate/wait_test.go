@@ -78,3 +78,23 @@ func TestWaitForFollowsTheClock(t *testing.T) {
 		}
 	}
 }
+
+// The caller's clock is a day ahead of the simulated one. The preemptor is tried again while its victim terminates.
+func TestSpareStuckWithAFixedTimeEvictsOnce(t *testing.T) {
+	state := preemption.ClusterState{Pods: []*preemption.Pod{sized("a", "n1", 1, 2), sized("b", "n2", 1, 2), sized("idle", "n2", 200, 0)}}
+	for _, name := range []string{"n1", "n2"} {
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.CPU: 2, preemption.PodCount: 9}})
+	}
+	w := simulate.World{
+		Cluster: fixture.NewCluster(t, state), Now: time.Unix(1e9, 0), Arrivals: []simulate.Arrival{{Pod: sized("new", "", 100, 2)}},
+		Departures: []simulate.Departure{{At: 10 * time.Second, Name: "idle"}},
+	}
+	w.Policy.Evaluator.Eligible = preemption.SpareStuck(w.Now.Add(24*time.Hour), time.Minute)
+	r, err := simulate.Run(t.Context(), w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(r.Preemptions) != 1 {
+		t.Errorf("want one preemption, but:\n%s", strings.Join(r.Descriptions(), "\n"))
+	}
+}
