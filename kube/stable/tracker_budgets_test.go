@@ -17,7 +17,7 @@ import (
 // A burst has full nodes with one ready pod each, under a PDB, and a preemptor for each node. Its
 // informers lag: changes wait in queues, one for pods and one for the PDB.
 type burst struct {
-	t       *testing.T
+	t       testing.TB
 	tracker *stable.Tracker
 	desired int32
 	pods    []*v1.Pod // as the API server has them
@@ -26,7 +26,7 @@ type burst struct {
 	evicted int
 }
 
-func newBurst(t *testing.T, nodes, allowed int) *burst {
+func newBurst(t testing.TB, nodes, allowed int) *burst {
 	b := &burst{t: t, desired: int32(nodes - allowed)}
 	for i := range nodes {
 		p := podOn(fmt.Sprint("n", i), fmt.Sprint("web-", i), 0, "cpu", "4")
@@ -171,5 +171,16 @@ func TestKeptBudgetGivesAListedPodNoPass(t *testing.T) {
 		if victims := b.decide("first"); len(victims) != want {
 			t.Errorf("with %d pods to spare the victims are %v, want %d", allowed, victims, want)
 		}
+	}
+}
+
+// BenchmarkLargePDB reads the cluster after one of a PDB's 50,000 pods has become unready.
+func BenchmarkLargePDB(b *testing.B) {
+	x := newBurst(b, 50_000, 1000)
+	x.tracker.Do(func(*preemption.Cluster) {})
+	for i := 0; b.Loop(); i++ {
+		x.change(i%len(x.pods), func(p *v1.Pod) { p.Status.Conditions = nil })
+		x.deliver(0)
+		x.tracker.Do(func(*preemption.Cluster) {})
 	}
 }
