@@ -60,8 +60,8 @@ func BenchmarkWaitFor(b *testing.B) {
 				sample += timed(5, preemption.Evaluator{Sampling: sampling}, false)
 			}
 			b.ReportMetric(float64(with)/float64(b.N), "ns/op")
-			b.ReportMetric(float64(with)/float64(without), "times-plain")
-			b.ReportMetric(float64(with)/float64(sample), "times-sample")
+			b.ReportMetric(float64(without)/float64(with), "times-as-fast-as-without")
+			b.ReportMetric(float64(sample)/float64(with), "times-as-fast-as-a-sample")
 		})
 	}
 }
@@ -88,7 +88,7 @@ func BenchmarkGangWaits(b *testing.B) {
 				without += timed(new(preemption.Evaluator))
 			}
 			b.ReportMetric(float64(with)/float64(b.N), "ns/op")
-			b.ReportMetric(float64(with)/float64(without), "times-plain")
+			b.ReportMetric(float64(without)/float64(with), "times-as-fast-as-without")
 		})
 	}
 }
