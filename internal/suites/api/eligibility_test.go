@@ -92,3 +92,25 @@ func threeJobs(size int) (s preemption.ClusterState) {
 	}
 	return s
 }
+
+// On this node the search for the best victims ends early, and compares its set with that of the reprieve.
+func TestAnyPriorityWhereTheBestSearchEndsEarly(t *testing.T) {
+	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 110}}
+	state := preemption.ClusterState{Nodes: []*preemption.Node{node}}
+	for i := range 60 {
+		state.Pods = append(state.Pods, &preemption.Pod{Name: fmt.Sprint("p", i), NodeName: "n", Priority: 100})
+	}
+	halfEmpty := preemption.FilterFunc(func(_ *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) (s preemption.Status) {
+		if len(pods) > 30 {
+			s.Code = preemption.Unschedulable
+		}
+		return s
+	})
+	e := &preemption.Evaluator{
+		Filters: []preemption.Filter{halfEmpty}, Victims: preemption.VictimsBest, AnyPriority: true, Eligible: preemption.EligibleIfAll(),
+	}
+	r, err := e.Preempt(t.Context(), fixture.NewCluster(t, state), &preemption.Pod{Name: "urgent"})
+	if err != nil || len(r.Delete) != 30 || r.Exact {
+		t.Errorf("got %+v and %v, want 30 victims that are not exact", r, err)
+	}
+}
