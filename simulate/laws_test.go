@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/seed"
 	"pgregory.net/rapid"
 )
 
@@ -358,3 +359,5 @@ func TestNobodyIsEvicted(t *testing.T) {
 		}
 	})
 }
+
+func TestSeed(t *testing.T) { seed.Check(t) }

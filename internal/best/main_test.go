@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"example.com/preemption/internal/testkit/seed"
 )
 
 // Problems are small and cheap, so that there can be more of them than rapid's hundred.
@@ -20,3 +22,5 @@ func TestMain(m *testing.M) {
 	}
 	os.Exit(m.Run())
 }
+
+func TestSeed(t *testing.T) { seed.Check(t) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"example.com/preemption/internal/testkit/seed"
 	"pgregory.net/rapid"
 )
 
@@ -129,3 +130,5 @@ func TestCountsAreAMap(t *testing.T) {
 		})
 	})
 }
+
+func TestSeed(t *testing.T) { seed.Check(t) }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"example.com/preemption/internal/testkit/seed"
 	"pgregory.net/rapid"
 )
 
@@ -84,3 +85,5 @@ func TestCompareIsLexicographic(t *testing.T) {
 		}
 	})
 }
+
+func TestSeed(t *testing.T) { seed.Check(t) }
