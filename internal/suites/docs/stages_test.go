@@ -10,6 +10,7 @@ import (
 
 // A pattern that matches nothing, as after a file was renamed, would silently keep a stage of CI from running.
 func TestPatternsOfStagesMatchFiles(t *testing.T) {
+	needNestedModules(t)
 	script, err := fs.ReadFile(repository, ".ci/stages")
 	if err != nil {
 		t.Fatal(err)
