@@ -19,6 +19,7 @@ func TestSavedAnswers(t *testing.T) {
 		"audit":            reopen[explanation.Audit],
 		"can-evict":        reopen[explanation.EvictionRisk],
 		"capacity":         reopen[explanation.Capacity],
+		"drain-stuck":      reopen[explanation.Simulation],
 		"example":          reopen[explanation.Explanation],
 		"gang":             reopen[explanation.GroupExplanation],
 		"policy-respected": reopen[explanation.Explanation],
@@ -26,6 +27,7 @@ func TestSavedAnswers(t *testing.T) {
 		"simulate":         reopen[explanation.Simulation],
 		"state-gated":      reopen[explanation.Explanation],
 		"state-queue":      reopen[explanation.List],
+		"wait":             reopen[explanation.Explanation],
 		"who":              reopen[explanation.History],
 	}
 	for name, test := range tests {
