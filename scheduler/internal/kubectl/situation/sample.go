@@ -2,15 +2,18 @@ package situation
 
 import (
 	"k8s.io/apimachinery/pkg/runtime"
-	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
+	"sigs.k8s.io/yaml"
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/plugin"
 )
 
-// argsOf reads the plugin's arguments, once PolicyOf has validated them.
+// argsOf reads the plugin's arguments, once PolicyOf has validated them. It uses the plugin's decoder, which takes
+// a bare 0 or true for a string.
 func argsOf(raw runtime.Object) (args plugin.Args, err error) {
-	err = frameworkruntime.DecodeInto(raw, &args)
+	if encoded, ok := raw.(*runtime.Unknown); ok {
+		err = yaml.Unmarshal(encoded.Raw, &args)
+	}
 	return args, err
 }
 
