@@ -1,6 +1,9 @@
 package command
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 const (
 	drainA1    = " --what-if node/a1=drain"
@@ -52,4 +55,46 @@ func TestDrainWaitsForStuckPods(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The drain's verdict and the simulation agree on whether a StatefulSet's pod leaves a1.
+func TestOnlyAFinalizerHoldsAPodOnANodeOutOfService(t *testing.T) {
+	const (
+		outOfService = "{key: node.kubernetes.io/out-of-service, effect: NoSchedule}"
+		unreachable  = "{key: node.kubernetes.io/unreachable, effect: NoSchedule}"
+	)
+	nodes := func(ready, taints string) string {
+		return strings.Replace(nodesAtNoon, "status: {", "spec: {taints: ["+taints+`]}, status: {conditions: [{type: Ready, status: "`+ready+`"}], `, 1)
+	}
+	dead := nodes("Unknown", outOfService+", "+unreachable)
+	set := workloadDoc("StatefulSet", "db", "", templateOf("db", 1, ""))
+	running := withStatus(podDoc("db-0", "StatefulSet", "a1", 100, 1, ""), podReady)
+	overdue := marked(running, longAgo)
+	for _, c := range []struct{ name, cluster, more, reason string }{
+		{"running", dead + running, "", ""},
+		{"overdue", dead + overdue, "", ""},
+		{"not ready", nodes("False", outOfService) + overdue, "", ""},
+		{"a finalizer alone", dead + marked(running, hasCleanup), "", ""},
+		{"made to fail", nodes("True", outOfService) + running, " --what-if node/a1=fail", ""},
+
+		{"overdue with a finalizer", dead + marked(overdue, hasCleanup), "", "example.com/cleanup"},
+		{"ready", nodes("True", outOfService) + overdue, "", "long past its grace period"},
+		{"without the taint", nodes("Unknown", unreachable) + running, "", "its node is unreachable"},
+	} {
+		code, want := 0, "1 pod started|1 moved"
+		if c.reason != "" {
+			code, want = 1, "1 lost.*drain is blocked.*"+c.reason
+		}
+		runCases(t, []commandCase{{c.name, c.cluster + set, "", "simulate" + drainA1 + c.more, code, want}})
+	}
+
+	victim := withStatus(marked(podDoc("batch-1", "Job", "a1", 1, 4, ""), longAgo),
+		`conditions: [{type: DisruptionTarget, status: "True", reason: PreemptionByScheduler}]`)
+	waiting := dead + podDoc("api-1", "Deployment", "b1", 100, 4, "") +
+		withStatus(podDoc("web-1", "Deployment", "", 100, 4, "tolerations: [{operator: Exists}]"), "nominatedNodeName: a1")
+	const explain = "explain web-1 -o jsonpath={.waitsFor[*].name},{.waitsFor[*].stuck};"
+	runCases(t, []commandCase{
+		{"a victim", waiting + victim, "", explain, 1, "^batch-1,;"},
+		{"a victim with a finalizer", waiting + marked(victim, hasCleanup), "", explain, 1, "^batch-1,true;"},
+	})
 }
