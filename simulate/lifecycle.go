@@ -64,7 +64,7 @@ func (s *Simulation) bind(l *life, node string) error {
 	l.task = nil
 	l.history.place(s.now)
 	s.note(Event{Kind: Placed, Pod: l.pod, Node: node})
-	if released || s.evaluator.Filters != nil || s.needNeighbours {
+	if released || s.evaluator.Filters != nil || s.bindingsWake {
 		s.wake() // its claim on another node is gone, or a filter may like the new neighbour
 	}
 	return s.start(l)

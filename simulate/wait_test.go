@@ -1,6 +1,7 @@
 package simulate_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -96,5 +97,37 @@ func TestSpareStuckWithAFixedTimeEvictsOnce(t *testing.T) {
 	}
 	if len(r.Preemptions) != 1 {
 		t.Errorf("want one preemption, but:\n%s", strings.Join(r.Descriptions(), "\n"))
+	}
+}
+
+// Six pods of one node are replaced in turn. Each new one starts when its predecessor is gone.
+func TestWaitersStartOneByOne(t *testing.T) {
+	state := preemption.ClusterState{Pods: []*preemption.Pod{sized("batch", "n2", 1, 6)}}
+	for _, name := range []string{"n1", "n2"} {
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.CPU: 6, preemption.PodCount: 9}})
+	}
+	w := simulate.World{SkipBackOff: true}
+	arrivals := make(map[string]time.Duration)
+	for i := range 6 {
+		at, old, fresh := time.Duration(i)*20*time.Second, fmt.Sprint("old-", i), fmt.Sprint("new-", i)
+		state.Pods, arrivals[fresh] = append(state.Pods, sized(old, "n1", 100, 1)), at
+		w.Deletions = append(w.Deletions, simulate.Deletion{At: at, Name: old})
+		w.Arrivals = append(w.Arrivals, simulate.Arrival{At: at, Pod: sized(fresh, "", 100, 1)})
+	}
+	w.Cluster = fixture.NewCluster(t, state)
+	w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+		e.WaitFor = preemption.EndingWithin(now, time.Minute)
+	}
+	r, err := simulate.Run(t.Context(), w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range r.Pods {
+		if at, isNew := arrivals[p.Pod.Name]; isNew && p.First == at+30*time.Second {
+			delete(arrivals, p.Pod.Name)
+		}
+	}
+	if len(arrivals) > 0 || len(r.Preemptions) > 0 {
+		t.Errorf("these pods are late: %v\n%s", arrivals, strings.Join(r.Descriptions(), "\n"))
 	}
 }
