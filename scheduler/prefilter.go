@@ -1,10 +1,16 @@
 package scheduler
 
-import "example.com/preemption"
+import (
+	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/claims"
+)
 
 // preFilter stands for the scheduler's PreFilter: what plugins rule out before
 // any Filter is asked.
-type preFilter struct{ scheduler *Scheduler }
+type preFilter struct {
+	claims.Reader
+	scheduler *Scheduler
+}
 
 // Name returns the name of the extension point; statuses name the plugin.
 func (preFilter) Name() string { return "PreFilter" }

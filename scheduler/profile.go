@@ -105,7 +105,7 @@ func (p *Profile) Filters() []preemption.Filter {
 			last = append(last, filter{p.upstream, kind})
 		}
 	}
-	filters := []preemption.Filter{preFilter{p.upstream}}
+	filters := []preemption.Filter{preFilter{scheduler: p.upstream}}
 	for _, f := range preemption.DefaultFilters() {
 		if i := slices.IndexFunc(last, func(x preemption.Filter) bool { return x.Name() == f.Name() }); i >= 0 {
 			filters = append(filters, last[i]) // for what the profile adds to the pod's constraints

@@ -14,6 +14,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/claims"
 )
 
 // profileFilter is the scheduler's own filters for one preemptor, as a filter of
@@ -21,6 +22,7 @@ import (
 // kube-scheduler's dry run makes and no others: some plugins change themselves in
 // them.
 type profileFilter struct {
+	claims.Reader
 	ctx      context.Context
 	cycle    fwk.CycleState
 	pod      *v1.Pod
@@ -37,8 +39,10 @@ type profileFilter struct {
 // Name returns the name of the extension point; statuses name the plugin.
 func (f *profileFilter) Name() string { return "Filter" }
 
-func (f *profileFilter) Prepare(_ *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
+func (f *profileFilter) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
 	switch {
+	case p.UID != string(f.pod.UID): // the library asks whether a nominee can start, of which the cycle knows nothing
+		return preemption.All(preemption.DefaultFilters()...).Prepare(p, view)
 	case f.listed && len(f.plugins) == 0:
 		return nil, nil
 	case f.ofNode():

@@ -36,7 +36,7 @@ const (
 func (a *attempt) shadow() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decide()
 	a.turn.preemptor.intend(a.decision)
-	a.guard, a.awaited, a.decision = nil, nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
+	a.guard, a.wait, a.decision = nil, nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
 	return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 }
 

@@ -33,6 +33,16 @@ func (d *Decider) join(ctx context.Context) {
 	d.siblings.deciders = append(d.siblings.deciders, d)
 }
 
+// profiles returns the Deciders of all profiles, including this one.
+func (d *Decider) profiles() []*Decider {
+	if d.siblings == nil {
+		return []*Decider{d}
+	}
+	d.siblings.mu.Lock()
+	defer d.siblings.mu.Unlock()
+	return d.siblings.deciders
+}
+
 func (s *siblings) serve(schedulerName string) bool {
 	if s == nil {
 		return false

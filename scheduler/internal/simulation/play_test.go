@@ -51,8 +51,9 @@ type play struct {
 	chance  *rand.Rand // for faults
 
 	// A situation may set these.
-	admit  func(*v1.Pod) (time.Duration, error) // a webhook's delay and answer for the pod's removal
-	onlyOn map[string]string                    // the preemptors' node selector
+	admit        func(*v1.Pod) (time.Duration, error) // a webhook's delay and answer for the pod's removal
+	onlyOn       map[string]string                    // the preemptors' node selector
+	moreProfiles []config.KubeSchedulerProfile
 
 	// These are for slowCycles.
 	cycleTime time.Duration
@@ -190,7 +191,7 @@ func (p *play) keepScheduling(ctx context.Context, t *testing.T) {
 		defer crash()
 		c := &client{p.informed, p, process, crash}
 		informers := scheduler.NewInformerFactory(c, 0, nil)
-		s, err := scheduler.New(process, c, informers, nil, recorder, scheduler.WithProfiles(p.profile), scheduler.WithParallelism(4),
+		s, err := scheduler.New(process, c, informers, nil, recorder, scheduler.WithProfiles(append(p.moreProfiles, p.profile)...), scheduler.WithParallelism(4),
 			scheduler.WithFrameworkOutOfTreeRegistry(registry))
 		if err != nil {
 			t.Error(err)

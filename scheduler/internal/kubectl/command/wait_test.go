@@ -25,6 +25,7 @@ func TestWaitForTerminating(t *testing.T) {
 	const (
 		verdict = "It fits on node a1 once.*default/web-1, at most 20s more. It waits, and evicts nobody."
 		inShort = "it waits for terminating pods on node a1, and evicts nobody"
+		disk    = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}],"
 		evicts  = "^pod/batch-1\n"
 	)
 	runCases(t, []commandCase{
@@ -48,6 +49,8 @@ func TestWaitForTerminating(t *testing.T) {
 		{"shadow mode", cluster, "", "explain web-2 -o name" + profile("waitForTerminating: 1m, shadow: true"), 0, evicts},
 		{"an overdue pod", base + marked(old, longAgo) + successor, "", "simulate -o name" + waiting, 0, evicts},
 		{"beside a stuck victim", cluster + stuckVictim, "", "explain web-2 -o name" + waiting, 0, evicts},
+		{"the old pod has a volume", base + marked(podDoc("db-1", "Deployment", "a1", 100, 4, disk), inTwenty) + successor, "",
+			"explain web-2 -o name" + waiting, 0, evicts},
 		{"a pod group", gang, "", "explain worker -o name" + waiting, 0, evicts},
 		{"a simulated pod group", gang, "", "simulate -o name" + waiting, 0, evicts},
 	})
