@@ -6,7 +6,8 @@ import "fmt"
 // Amounts of resources are a [Shortfall] instead.
 type Cause struct {
 	Kind CauseKind
-	// Pod holds the host port, or is the other party of an anti-affinity.
+	// Pod holds the host port, or is the other party of an anti-affinity. For a skew or an affinity it is nil, unless
+	// only the nominees of [Evaluator.CountNominees] rule the node out. It is then one of those.
 	Pod  *Pod
 	Port HostPort
 	// TopologyKey is the node label in question, and Domain the node's value of it.
@@ -32,17 +33,21 @@ const (
 // String describes the cause in a few words, which may change. It is empty for the zero value.
 func (c Cause) String() string {
 	domain := c.TopologyKey + "=" + c.Domain
+	counting := ""
+	if c.Pod != nil {
+		counting = ", counting nominated pods such as " + c.Pod.String()
+	}
 	switch c.Kind {
 	case CauseHostPort:
 		return fmt.Sprintf("%s holds host port %d/%s", c.Pod, c.Port.Port, c.Port.protocol())
 	case CauseAffinity:
-		return "no pod in " + domain + " matches the pod's affinity"
+		return "no pod in " + domain + " matches the pod's affinity" + counting
 	case CauseAntiAffinity:
 		return fmt.Sprintf("the pod's anti-affinity matches %s in %s", c.Pod, domain)
 	case CauseExistingAntiAffinity:
 		return fmt.Sprintf("the anti-affinity of %s in %s matches the pod", c.Pod, domain)
 	case CauseSkew:
-		return fmt.Sprintf("%s would have a skew of %d, above maxSkew %d", domain, c.Skew, c.MaxSkew)
+		return fmt.Sprintf("%s would have a skew of %d, above maxSkew %d%s", domain, c.Skew, c.MaxSkew, counting)
 	case CauseMissingLabel:
 		return "the node has no label " + c.TopologyKey
 	}

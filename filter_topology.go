@@ -140,11 +140,77 @@ func (v scannedView) repellers(*Pod) []repeller {
 	var found []repeller
 	for i, n := range v.Nodes() {
 		for _, p := range v.PodsOn(n) {
-			terms := p.constraints().PodAntiAffinity
-			for k := range terms {
-				found = append(found, repeller{&terms[k], p.Namespace, func(visit func(*Pod, int)) { visit(p, i) }})
+			found = appendRepellers(found, p, i)
+		}
+	}
+	return found
+}
+
+// A nomineeView has the two filters count some nominees as if they were bound; see [Evaluator.CountNominees]. The method
+// is exported only because preemptiontest and the scheduler plugin have such views too.
+type nomineeView interface {
+	CountsNominee(*Pod) bool
+}
+
+// countedNominees are such pods, in the order of their nodes.
+type countedNominees []countedNominee
+
+type countedNominee struct {
+	pod  *Pod
+	node int
+}
+
+func nomineesOf(view View) (counted countedNominees) {
+	v, ok := view.(nomineeView)
+	if !ok {
+		return nil
+	}
+	for i, n := range view.Nodes() {
+		for _, p := range view.NominatedTo(n.Name) {
+			if v.CountsNominee(p) {
+				counted = append(counted, countedNominee{p, i})
 			}
 		}
+	}
+	return counted
+}
+
+// addedTo returns a topology in which the nominees are bound.
+func (counted countedNominees) addedTo(t topology) topology {
+	if len(counted) == 0 {
+		return t
+	}
+	return nomineeTopology{t, counted}
+}
+
+type nomineeTopology struct {
+	topology
+	counted countedNominees
+}
+
+func (t nomineeTopology) selected(namespaces []string, s *Selector) boundPods {
+	return func(visit func(*Pod, int)) {
+		t.topology.selected(namespaces, s)(visit)
+		for _, x := range t.counted {
+			if (len(namespaces) == 0 || slices.Contains(namespaces, x.pod.Namespace)) && s.matches(x.pod.Labels) {
+				visit(x.pod, x.node)
+			}
+		}
+	}
+}
+
+func (t nomineeTopology) repellers(p *Pod) []repeller {
+	found := t.topology.repellers(p)
+	for _, x := range t.counted {
+		found = appendRepellers(found, x.pod, x.node)
+	}
+	return found
+}
+
+func appendRepellers(found []repeller, p *Pod, node int) []repeller {
+	terms := p.constraints().PodAntiAffinity
+	for k := range terms {
+		found = append(found, repeller{&terms[k], p.Namespace, func(visit func(*Pod, int)) { visit(p, node) }})
 	}
 	return found
 }

@@ -131,3 +131,31 @@ func TestWaitersStartOneByOne(t *testing.T) {
 		t.Errorf("these pods are late: %v\n%s", arrivals, strings.Join(r.Descriptions(), "\n"))
 	}
 }
+
+// Zone n1 is ahead but has room. The second pod waits there until the first has started in n2.
+func TestAReplicaWaitsForItsSibling(t *testing.T) {
+	app := map[string]string{"app": "web"}
+	replica := func(name, node string) *preemption.Pod {
+		p := sized(name, node, 100, 1)
+		spread := preemption.TopologySpreadConstraint{TopologyKey: "zone", MaxSkew: 1, Selector: &preemption.Selector{MatchLabels: app}}
+		p.Labels, p.Constraints = app, &preemption.Constraints{TopologySpread: []preemption.TopologySpreadConstraint{spread}}
+		return p
+	}
+	for _, skipGrace := range []bool{false, true} {
+		state := preemption.ClusterState{Pods: []*preemption.Pod{replica("old", "n1"), sized("a", "n2", 1, 1), sized("b", "n2", 1, 1)}}
+		for _, name := range []string{"n1", "n2"} {
+			size := preemption.Resources{preemption.CPU: 2, preemption.PodCount: 9}
+			state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"zone": name}, Allocatable: size})
+		}
+		w := simulate.World{Cluster: fixture.NewCluster(t, state), SkipGrace: skipGrace}
+		w.Arrivals, w.Policy.Evaluator.CountNominees = []simulate.Arrival{{Pod: replica("first", "")}, {Pod: replica("second", "")}}, true
+		r, err := simulate.Run(t.Context(), w)
+		if err != nil {
+			t.Fatal(err)
+		}
+		started := slices.DeleteFunc(slices.Clone(r.Events), func(e simulate.Event) bool { return e.Kind != simulate.Placed || e.Pod.Priority < 100 })
+		if len(r.Preemptions) != 1 || len(started) != 2 {
+			t.Errorf("want one preemption for both pods, but:\n%s", strings.Join(r.Descriptions(), "\n"))
+		}
+	}
+}

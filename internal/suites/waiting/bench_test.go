@@ -92,3 +92,45 @@ func BenchmarkGangWaits(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkCountNominees has 1,000 nominated siblings on 5,000 nodes of 30 pods, each with a terminating victim. It compares
+// a decision with one without the setting, and with one by DefaultSampling without it.
+func BenchmarkCountNominees(b *testing.B) {
+	for _, tt := range []struct {
+		name            string
+		pod             *preemption.Pod
+		step, decisions int // step is the distance between the siblings' nodes
+	}{
+		{"a plain pod", web("plain", ""), 5, 20000},
+		{"a spread pod", spreadReplica(1000), 5, 20},
+		{"no sibling can start", spreadReplica(1000), 3, 20}, // they are all in a zone that is ahead
+	} {
+		b.Run(tt.name, func(b *testing.B) {
+			state := threeZones(5000, 30)
+			for i := range 1000 {
+				sibling, victim := spreadReplica(i), state.Pods[30*tt.step*i]
+				sibling.NominatedNode, victim.Termination = victim.NodeName, preemption.TerminatingByPreemption
+				state.Pods = append(state.Pods, sibling)
+			}
+			c := must(preemption.NewCluster(state))
+			timed := func(decisions int, e preemption.Evaluator) time.Duration {
+				must(e.Preempt(b.Context(), c, tt.pod)) // the other settings have emptied the processor's caches
+				start := time.Now()
+				for range decisions {
+					same(b, must(e.Preempt(b.Context(), c, tt.pod)).Outcome, preemption.OutcomePreempt)
+				}
+				return time.Since(start) / time.Duration(decisions)
+			}
+			sampling := preemption.DefaultSampling(rand.New(rand.NewPCG(1, 3)).IntN)
+			var with, without, sample time.Duration
+			for b.Loop() {
+				with += timed(tt.decisions, preemption.Evaluator{CountNominees: true})
+				without += timed(tt.decisions, preemption.Evaluator{})
+				sample += timed(5, preemption.Evaluator{Sampling: sampling})
+			}
+			b.ReportMetric(float64(with)/float64(b.N), "ns/op")
+			b.ReportMetric(float64(without)/float64(with), "times-as-fast-as-without")
+			b.ReportMetric(float64(sample)/float64(with), "times-as-fast-as-a-sample")
+		})
+	}
+}
