@@ -21,6 +21,9 @@ type history struct {
 	before map[string][]string // for each node of a victim, the UIDs of its pods at the time
 	last   time.Time
 	delay  time.Duration
+
+	node     string // the first that a single pod has begun to clear
+	lostNode bool   // see keepsItsNode
 }
 
 // refilled reports whether a victim has come to its node since the preemptor last evicted there.
@@ -58,6 +61,18 @@ func (s *scheduler) pace(c *preemption.Cluster, preemptor *preemption.Pod, victi
 		h.before[victim.NodeName] = uids
 	}
 	return ""
+}
+
+// keepsItsNode reports false for good once a pod has left a node on which it began to evict. Such a pod must not count
+// nominees, or it would evict in vain whenever a sibling whose evictions keep failing is nominated again.
+func (s *scheduler) keepsItsNode(c *preemption.Cluster, pod *preemption.Pod) bool {
+	h := s.histories[pod.UID]
+	if h == nil {
+		return true
+	}
+	isPod := func(p *preemption.Pod) bool { return p.UID == pod.UID }
+	h.lostNode = h.lostNode || !slices.ContainsFunc(c.NominatedTo(h.node), isPod)
+	return !h.lostNode
 }
 
 // forgetAllBut drops the histories of the pods that are no longer pending.
