@@ -44,7 +44,7 @@ const (
 	Preempts                  // clearing a node helps
 	Unhelpful                 // nothing that may be evicted helps
 	Ineligible                // the pod may not preempt now
-	Waits                     // terminating pods leave enough room on Node; see [Policy.WaitForTerminating]
+	Waits                     // the pod only waits on Node; see [Policy.WaitForTerminating] and [Policy.CountNominees]
 )
 
 // String returns "left", "preempts", "unhelpful", "ineligible" or "waits".

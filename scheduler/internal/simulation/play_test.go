@@ -49,6 +49,7 @@ type play struct {
 	trouble
 	profile config.KubeSchedulerProfile
 	chance  *rand.Rand // for faults
+	restart func()     // ends the scheduler's process
 
 	// A situation may set these.
 	admit        func(*v1.Pod) (time.Duration, error) // a webhook's delay and answer for the pod's removal
@@ -189,6 +190,7 @@ func (p *play) keepScheduling(ctx context.Context, t *testing.T) {
 	for ctx.Err() == nil {
 		process, crash := context.WithCancel(ctx)
 		defer crash()
+		p.locked(func() { p.restart = crash })
 		c := &client{p.informed, p, process, crash}
 		informers := scheduler.NewInformerFactory(c, 0, nil)
 		s, err := scheduler.New(process, c, informers, nil, recorder, scheduler.WithProfiles(append(p.moreProfiles, p.profile)...), scheduler.WithParallelism(4),
