@@ -5,12 +5,14 @@ import (
 	"testing"
 )
 
+func pluginProfile(t *testing.T, args string) string {
+	return " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{"+
+		"plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}, pluginConfig: [{name: Preemption, args: {"+args+"}}]}]")
+}
+
 // An old pod leaves a1 in 20 seconds. Its successor has the same priority, and could evict batch-1 from b1.
 func TestWaitForTerminating(t *testing.T) {
-	profile := func(args string) string {
-		return " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{"+
-			"plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}, pluginConfig: [{name: Preemption, args: {"+args+"}}]}]")
-	}
+	profile := func(args string) string { return pluginProfile(t, args) }
 	waiting := profile("waitForTerminating: 1m")
 	base := nodesAtNoon + podDoc("batch-1", "Deployment", "b1", 1, 4, "")
 	old, successor := podDoc("web-1", "Deployment", "a1", 100, 4, ""), podDoc("web-2", "Deployment", "", 100, 4, "")
@@ -58,5 +60,27 @@ func TestWaitForTerminating(t *testing.T) {
 		{"no victim in the text", cluster, "", "explain web-2" + waiting, 0, "(?i)victim|candidate"},
 		{"none on the page", cluster, "", "explain web-2 -o html" + waiting, 0, "(?i)victims|a victim"},
 		{"no name", cluster, "", "explain web-2 -o name" + waiting, 0, "pod/"},
+	})
+}
+
+// A replica runs on a1, which has room for more. The spread sends web-2 to b1, where it evicts. Then web-3 may go to a1.
+func TestCountNominees(t *testing.T) {
+	const spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, " +
+		"labelSelector: {matchLabels: {app: web}}}],"
+	replica := func(name, node string) string { return podDoc(name, "Deployment", node, 100, 2, spread) }
+	base := nodesAtNoon + replica("web-1", "a1") + podDoc("batch-1", "Deployment", "b1", 2, 2, "") + replica("web-3", "")
+	cheapest := podDoc("batch-2", "Deployment", "b1", 1, 2, "")
+	before := base + cheapest + replica("web-2", "")
+	nominated := base + marked(cheapest, inTwenty) + withStatus(replica("web-2", ""), "nominatedNodeName: b1")
+	counting := pluginProfile(t, "countNominees: true")
+	const verdict = "It fits on node a1 once other nominated pods have started. It waits, and evicts nobody."
+	runCases(t, []commandCase{
+		{"text", nominated, "", "explain web-3" + counting, 0, verdict + ".*sets countNominees"},
+		{"HTML", nominated, "", "explain web-3 -o html" + counting, 0, verdict},
+		{"JSON", nominated, "", "explain web-3 -o jsonpath={.state},{.node},{.victims}" + counting, 0, `^fits-once-gone,a1,\[\]`},
+		{"what if", nominated, "", "explain web-3 --what-if cpu=9" + counting, 1, "it waits for terminating or nominated pods"},
+		{"queue", before, "", "explain --all-pending" + counting, 0, "fits once others are gone +a1 +0 "},
+		{"simulate", before, "", "simulate" + counting, 0, "2 pods started, 1 evicted"},
+		{"without the argument", before, "", "simulate" + pluginProfile(t, ""), 0, "2 pods started, 2 evicted"},
 	})
 }

@@ -53,6 +53,8 @@ func toGetANode(ctx context.Context, s *situation.Situation, r *explain.Report, 
 		if got := try(ctx, s, pod, change); got != nil {
 			text := fmt.Sprintf("Ask for less: with %s %s it fits on node %s", amount, name, got.Node.Name)
 			switch {
+			case explain.WaitsForNominees(got):
+				text += " once other nominated pods have started"
 			case explain.OnlyWaits(got):
 				text += " once the terminating pods are gone"
 			case got.Outcome == preemption.OutcomePreempt:
