@@ -725,3 +725,38 @@ func ExampleCluster_InTurn() {
 	// evict [shop/web-3 shop/batch] and wait for []
 	// the agent fits
 }
+
+// An urgent pod gives the autoscaler two minutes. If a node comes by then, nobody is evicted.
+func ExampleResult_WorthDelaying() {
+	check := func(err error) {
+		if err != nil {
+			log.Fatal(err)
+		}
+	}
+	size, oneCPU := preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 110}, preemption.Resources{preemption.CPU: 1000}
+	for _, nodeComes := range []bool{true, false} {
+		pod := &preemption.Pod{Namespace: "shop", Name: "urgent", Priority: 1000, Requests: oneCPU}
+		cluster, err := preemption.NewCluster(preemption.ClusterState{
+			Nodes: []*preemption.Node{{Name: "old", Allocatable: size}},
+			Pods:  []*preemption.Pod{pod, {Namespace: "shop", Name: "batch", NodeName: "old", Requests: oneCPU}},
+		})
+		check(err)
+		for sinceFirstRefusal := time.Duration(0); ; sinceFirstRefusal += 30 * time.Second {
+			if nodeComes && sinceFirstRefusal == time.Minute {
+				check(cluster.AddNode(&preemption.Node{Name: "new", Allocatable: size}))
+			}
+			result, err := new(preemption.Evaluator).Preempt(context.Background(), cluster, pod)
+			check(err)
+			if result.WorthDelaying() && sinceFirstRefusal < 2*time.Minute {
+				check(cluster.Nominate(pod, "")) // in its status too, because autoscalers ignore nominees
+				continue
+			}
+			check(cluster.Commit(result))
+			fmt.Printf("after %v: node %s, victims %v\n", sinceFirstRefusal, result.Node.Name, result.Delete)
+			break
+		}
+	}
+	// Output:
+	// after 1m0s: node new, victims []
+	// after 2m0s: node old, victims [shop/batch]
+}
