@@ -45,11 +45,12 @@ const (
 	Unhelpful                 // nothing that may be evicted helps
 	Ineligible                // the pod may not preempt now
 	Waits                     // the pod only waits on Node; see [Policy.WaitForTerminating] and [Policy.CountNominees]
+	Delayed                   // a node may be added in time; see [Policy.PreemptionDelay]
 )
 
-// String returns "left", "preempts", "unhelpful", "ineligible" or "waits".
+// String returns "left", "preempts", "unhelpful", "ineligible", "waits" or "delayed".
 func (o Outcome) String() string {
-	return [...]string{"left", "preempts", "unhelpful", "ineligible", "waits"}[o]
+	return [...]string{"left", "preempts", "unhelpful", "ineligible", "waits", "delayed"}[o]
 }
 
 // Agreement is what kube-scheduler makes of a decision.

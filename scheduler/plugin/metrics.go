@@ -15,7 +15,7 @@ import (
 var (
 	decisions = metrics.NewCounterVec(&metrics.CounterOpts{
 		Subsystem: subsystem, Name: "decisions_total", StabilityLevel: metrics.ALPHA,
-		Help: "Decisions by outcome: preempts, waits (for terminating pods), unhelpful, ineligible, or left to kube-scheduler's own search.",
+		Help: "Decisions by outcome: preempts, waits (for terminating or nominated pods), delayed (by preemptionDelay), unhelpful, ineligible, or left to kube-scheduler's own search.",
 	}, []string{"profile", "outcome"})
 	latency = metrics.NewHistogramVec(&metrics.HistogramOpts{
 		Subsystem: subsystem, Name: "decision_duration_seconds", StabilityLevel: metrics.ALPHA,
@@ -79,7 +79,7 @@ type observer struct{ profile string }
 // newObserver creates every series, since a rate cannot show a counter's first increase otherwise.
 func newObserver(profile string) observer {
 	register()
-	for _, outcome := range []decide.Outcome{decide.Left, decide.Preempts, decide.Unhelpful, decide.Ineligible, decide.Waits} {
+	for _, outcome := range []decide.Outcome{decide.Left, decide.Preempts, decide.Unhelpful, decide.Ineligible, decide.Waits, decide.Delayed} {
 		decisions.WithLabelValues(profile, outcome.String())
 	}
 	for _, phase := range []string{"following", "deciding", "checking"} {
@@ -131,7 +131,7 @@ func (o observer) observe(d decide.Decision) {
 		heldBack.WithLabelValues(o.profile, rule.String()).Inc()
 	}
 	decisions.WithLabelValues(o.profile, d.Outcome.String()).Inc()
-	if d.Outcome == decide.Left {
+	if d.Outcome == decide.Left || d.Reason != "" { // a delayed pod may have been left to kube-scheduler too
 		return
 	}
 	nodes.WithLabelValues(o.profile).Observe(float64(d.Nodes))

@@ -155,4 +155,8 @@ func TestOverlappingRestartsOfSpreadServices(t *testing.T) {
 	if 2*ours.victims > stock.victims || ours.longestWait > stock.longestWait+30 || ours.neverStarted > 0 {
 		t.Error("want at most half of DefaultPreemption's victims, one more grace period, and all pods started")
 	}
+	delayed := playRestarts(t, delayWith(allWaits), spread)
+	if 2*delayed.victims > stock.victims || delayed.longestWait > stock.longestWait+120 || delayed.neverStarted > 0 {
+		t.Error("want the same with preemptionDelay, except for that delay")
+	}
 }
