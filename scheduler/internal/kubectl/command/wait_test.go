@@ -84,3 +84,13 @@ func TestCountNominees(t *testing.T) {
 		{"without the argument", before, "", "simulate" + pluginProfile(t, ""), 0, "2 pods started, 2 evicted"},
 	})
 }
+
+func TestPreemptionDelayIsOnlyNoted(t *testing.T) {
+	full := nodesAtNoon + podDoc("db-1", "Deployment", "a1", 100, 4, "") + podDoc("batch-1", "Deployment", "b1", 1, 4, "")
+	web := podDoc("web-1", "Deployment", "", 100, 4, "")
+	delayed := withStatus(web, `conditions: [{type: PodScheduled, status: "False", message: "preemption: delayed until noon"}]`)
+	runCases(t, []commandCase{
+		{"the profile", full + web, "", "explain web-1" + pluginProfile(t, "preemptionDelay: 2m"), 0, "batch-1.*only if no node comes within 2m"},
+		{"the pod's status", full + delayed, "", "explain web-1", 0, "gives an autoscaler time"},
+	})
+}
