@@ -52,7 +52,7 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 // object, and one that is broken may have everything in one name.
 const (
 	mostLines     = 10
-	mostOfALine   = 500 // characters
+	mostOfALine   = 600 // characters
 	shownOfAnEnd  = 100
 	leftOutInLine = " (...) "
 )

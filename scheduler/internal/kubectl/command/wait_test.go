@@ -72,14 +72,20 @@ func TestCountNominees(t *testing.T) {
 	cheapest := podDoc("batch-2", "Deployment", "b1", 1, 2, "")
 	before := base + cheapest + replica("web-2", "")
 	nominated := base + marked(cheapest, inTwenty) + withStatus(replica("web-2", ""), "nominatedNodeName: b1")
+	const apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, " +
+		"labelSelector: {matchLabels: {app: web}}}]}},"
+	refused := nodesAtNoon + replica("web-1", "a1") + cheapest + withStatus(replica("web-2", ""), "nominatedNodeName: b1") +
+		podDoc("web-3", "Deployment", "", 100, 2, apart)
 	counting := pluginProfile(t, "countNominees: true")
-	const verdict = "It fits on node a1 once other nominated pods have started. It waits, and evicts nobody."
+	const verdict = "It fits on node a1 once nominated pods such as default/web-2 have started. It waits, and evicts nobody."
 	runCases(t, []commandCase{
 		{"text", nominated, "", "explain web-3" + counting, 0, verdict + ".*sets countNominees"},
 		{"HTML", nominated, "", "explain web-3 -o html" + counting, 0, verdict},
 		{"JSON", nominated, "", "explain web-3 -o jsonpath={.state},{.node},{.victims}" + counting, 0, `^fits-once-gone,a1,\[\]`},
 		{"what if", nominated, "", "explain web-3 --what-if cpu=9" + counting, 1, "it waits for terminating or nominated pods"},
 		{"queue", before, "", "explain --all-pending" + counting, 0, "fits once others are gone +a1 +0 "},
+		{"capacity", nominated, replica("web-4", ""), "capacity -o jsonpath={.withPreemption}" + counting, 0, "^[1-9]"},
+		{"the cause of a refusal", refused, "", "explain web-3" + counting, 1, "Cause:.*nominated pods such as default/web-2 count"},
 		{"simulate", before, "", "simulate" + counting, 0, "2 pods started, 1 evicted"},
 		{"without the argument", before, "", "simulate" + pluginProfile(t, ""), 0, "2 pods started, 2 evicted"},
 	})

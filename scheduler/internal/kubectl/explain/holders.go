@@ -16,8 +16,11 @@ import (
 
 // holder names a pod that keeps the preemptor off a node, and the rule by which preemption cannot
 // evict it for that, or returns "".
-func holder(s *situation.Situation, n *preemption.NodeReport) string {
+func holder(s *situation.Situation, pod *preemption.Pod, n *preemption.NodeReport) string {
 	for _, c := range []preemption.Cause{n.Cause, n.FilterCause} {
+		if c.Pod != nil && c.Pod.NodeName == "" && c.TopologyKey != "" && s.EvaluatorFor(pod).CountNominees {
+			return fmt.Sprintf("nominated pods such as %s count as if they had started, and rule out %s=%s", c.Pod, c.TopologyKey, c.Domain)
+		}
 		if c.Pod != nil && c.Pod.NodeName != "" && c.Pod.NodeName != n.Node.Name {
 			return fmt.Sprintf("by anti-affinity, pod %s on node %s blocks all of %s=%s, and preemption evicts pods "+
 				"only from the node that the preemptor would get", c.Pod, c.Pod.NodeName, c.TopologyKey, c.Domain)
