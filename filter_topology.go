@@ -1,6 +1,10 @@
 package preemption
 
-import "slices"
+import (
+	"slices"
+
+	"example.com/preemption/internal/waiting"
+)
 
 // This file has what the filters for spreads and pod affinity read from a view.
 
@@ -146,13 +150,7 @@ func (v scannedView) repellers(*Pod) []repeller {
 	return found
 }
 
-// A nomineeView has the two filters count some nominees as if they were bound; see [Evaluator.CountNominees]. The method
-// is exported only because preemptiontest and the scheduler plugin have such views too.
-type nomineeView interface {
-	CountsNominee(*Pod) bool
-}
-
-// countedNominees are such pods, in the order of their nodes.
+// countedNominees are the nominees that a view takes as bound, in the order of their nodes; see [Evaluator.CountNominees].
 type countedNominees []countedNominee
 
 type countedNominee struct {
@@ -161,7 +159,7 @@ type countedNominee struct {
 }
 
 func nomineesOf(view View) (counted countedNominees) {
-	v, ok := view.(nomineeView)
+	v, ok := view.(waiting.NomineeView[*Pod])
 	if !ok {
 		return nil
 	}

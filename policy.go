@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/waiting"
 )
 
 // A VictimPolicy says which victims are chosen on a node. It does not change which
@@ -171,7 +172,7 @@ func VictimsPerOwner(limit func(namespace string, o Owner) int) func(*Pod, *Node
 
 // criticalPriority is the lowest priority of a system-critical pod, that of the PriorityClass
 // system-cluster-critical.
-const criticalPriority = 2_000_000_000
+const criticalPriority = waiting.CriticalPriority
 
 var errNoEligible = errors.New("AnyPriority without Eligible would let any pod evict any other: set Eligible")
 

@@ -6,20 +6,19 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 )
 
 // countingFilter shows its filters a view that counts some nominees, whichever view a check has made.
 type countingFilter struct {
 	preemption.Filter
-	counted podSet
+	counted waiting.Counted[*preemption.Pod]
 }
 
 type countingView struct {
 	overlay
-	counted podSet
+	waiting.Counted[*preemption.Pod]
 }
-
-func (v countingView) CountsNominee(p *preemption.Pod) bool { return v.counted[p] }
 
 func (f countingFilter) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
 	return f.Filter.Prepare(p, countingView{overlay{View: view}, f.counted})
@@ -48,7 +47,7 @@ func checkCounting(c *preemption.Cluster, budgets []*preemption.PodDisruptionBud
 	if e.Filters == nil {
 		e.Filters = preemption.DefaultFilters()
 	}
-	counting := countingFilter{preemption.All(e.Filters...), podSet{}}
+	counting := countingFilter{preemption.All(e.Filters...), waiting.Counted[*preemption.Pod]{}}
 	for _, nominee := range nominees {
 		counting.counted[nominee] = true
 	}

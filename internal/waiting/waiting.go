@@ -1,4 +1,5 @@
-// Package waiting has what the library's wait for terminating pods shares with the simulation and the plugins.
+// Package waiting has what the library's waits share with the simulation, the checks and the plugins. The library
+// imports it, so the type of a pod is a parameter here.
 package waiting
 
 import "time"
@@ -7,5 +8,32 @@ import "time"
 // reports it a little later.
 const CleanUp = 10 * time.Second
 
-// A Claim names a PersistentVolumeClaim. The library knows no volumes, so the filters that do tell it of a pod's claims.
+// A Claim names a PersistentVolumeClaim.
 type Claim struct{ Namespace, Name string }
+
+// A VolumeFilter is a filter that tells the library of a pod's claims, because the library knows no volumes.
+type VolumeFilter[Pod comparable] interface {
+	VolumeClaims(Pod) []Claim
+}
+
+// A NomineeView is a view in which spreads and pod affinity count some nominees as if they were bound.
+type NomineeView[Pod comparable] interface {
+	CountsNominee(Pod) bool
+}
+
+// Counted is a set of nominees. A view that embeds it is a [NomineeView].
+type Counted[Pod comparable] map[Pod]bool
+
+var _ NomineeView[int] = Counted[int]{}
+
+// CountsNominee reports whether the pod is in the set.
+func (c Counted[Pod]) CountsNominee(p Pod) bool { return c[p] }
+
+// CriticalPriority is the lowest priority of a system-critical pod.
+const CriticalPriority = 2_000_000_000
+
+// MayDelay reports whether a preemptor may be delayed until an autoscaler has added a node. A system-critical one is too
+// urgent. And no new node helps one that needs its own node, because it is pinned to it or is resized there.
+func MayDelay(priority int32, needsOwnNode bool) bool {
+	return priority < CriticalPriority && !needsOwnNode
+}
