@@ -14,19 +14,20 @@ import (
 	"example.com/preemption/kube/internal/fixture"
 )
 
-func TestVictimWhoseEvictionKeepsFailingIsPassedOver(t *testing.T) {
-	denied, busy := errors.New("denied"), fmt.Errorf("evict: %w", apierrors.NewTooManyRequests("busy", 1))
+var errDenied = fmt.Errorf("evict: %w", apierrors.NewForbidden(v1.Resource("pods"), "cheap", errors.New("denied")))
+
+func TestDeniedVictimIsPassedOverForTenMinutes(t *testing.T) {
 	for _, tc := range []struct {
 		name       string
 		err        error
 		secondsAgo []time.Duration
 		want       string
 	}{
-		{"one failure", denied, []time.Duration{10}, "[default/cheap]"},
-		{"failures for a moment", denied, []time.Duration{2, 1, 0}, "[default/cheap]"},
-		{"failures for long", denied, []time.Duration{6, 0}, "[default/other]"},
-		{"a busy API server", busy, []time.Duration{6, 0}, "[default/cheap]"},
-		{"old failures", denied, []time.Duration{80, 70}, "[default/cheap]"},
+		{"a denial", errDenied, []time.Duration{0}, "[default/other]"},
+		{"a denial nine minutes ago", errDenied, []time.Duration{540}, "[default/other]"},
+		{"a denial eleven minutes ago", errDenied, []time.Duration{660}, "[default/cheap]"},
+		{"a lost connection", errors.New("connection refused"), []time.Duration{6, 0}, "[default/cheap]"},
+		{"a busy API server", apierrors.NewTooManyRequests("busy", 1), []time.Duration{6, 0}, "[default/cheap]"},
 	} {
 		cheap, alone := fixture.PodOn("a", "cheap", 0, "cpu", "4"), fixture.PodOn("", "urgent", 9, "cpu", "4")
 		alone.Status.NominatedNodeName = "a"
