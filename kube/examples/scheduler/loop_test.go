@@ -97,3 +97,27 @@ func TestLastReplicaSurvivesAMinuteOfFailures(t *testing.T) {
 		})
 	}
 }
+
+// Every 25 seconds the old pod on node b is gone, another pod has taken its room, and that one is deleted in turn.
+func TestWaitsEndSeventySecondsAfterThePodsArrival(t *testing.T) {
+	alone := fixture.PodOn("", "urgent", 9, "cpu", "4")
+	for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+		synctest.Test(t, func(t *testing.T) {
+			s := offline(t, fixture.PodOn("a", "batch", 1, "cpu", "4"), oldPod("b", "4"), urgent)
+			go func() {
+				for {
+					select {
+					case <-t.Context().Done():
+						return
+					case <-time.After(25 * time.Second):
+						s.tracker.OnAdd(oldPod("b", "4"), false)
+					}
+				}
+			}()
+			got := s.firstEviction(t, func(string) int { return http.StatusOK })
+			if limit := 70 * time.Second; got.pod != "batch" || got.after < limit || got.after > limit+retry+pause {
+				t.Errorf("labels %v: %+v, want the batch pod after %v", urgent.Labels, got, limit)
+			}
+		})
+	}
+}

@@ -22,10 +22,12 @@ func (s *scheduler) resume(c *preemption.Cluster, pods, awaited []*preemption.Po
 	e.Compare, e.Orders = terminatingFirst, append([]preemption.Order{cheapestRest, begunWith(awaited)}, e.Orders...)
 
 	nominees := nominationsOf(c, pods)
-	// Without its nomination a pod could count on room anywhere, which nothing would hold for it.
-	e.WaitFor = func(p *preemption.Pod, victims []*preemption.Pod) bool {
-		onItsNode := func(a preemption.Assignment) bool { return a.Node.Name == p.NodeName }
-		return slices.ContainsFunc(nominees, onItsNode) && s.evaluator.WaitFor(p, victims)
+	if accepts := e.WaitFor; accepts != nil {
+		// Without its nomination a pod could count on room anywhere, which nothing would hold for it.
+		e.WaitFor = func(p *preemption.Pod, victims []*preemption.Pod) bool {
+			onItsNode := func(a preemption.Assignment) bool { return a.Node.Name == p.NodeName }
+			return slices.ContainsFunc(nominees, onItsNode) && accepts(p, victims)
+		}
 	}
 	var errs []error
 	for _, a := range nominees {

@@ -41,6 +41,16 @@ func TestPreemptionThatWasCutOffIsResumed(t *testing.T) {
 	}
 }
 
+func TestResumedPreemptionWaitsForNoOldPodAfterTheLimit(t *testing.T) {
+	urgent := fixture.PodOn("", "urgent", 9, "cpu", "3")
+	urgent.Status.NominatedNodeName, urgent.CreationTimestamp.Time = "a", time.Now().Add(-waitLimit)
+	s := offline(t, urgent, fixture.PodOn("b", "other", 9, "cpu", "4"),
+		preempted(fixture.PodOn("a", "first", 1, "cpu", "2")), oldPod("a", "1"), fixture.PodOn("a", "next", 1, "cpu", "1"))
+	if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != "[default/next]" {
+		t.Errorf("victims %s, want the pod that still runs", got)
+	}
+}
+
 // One more pod has to go on either node, and only that on node b has a controller.
 func TestResumedPodStaysIfTheCostsAreEqual(t *testing.T) {
 	urgent, other := fixture.PodOn("", "urgent", 9, "cpu", "4"), fixture.PodOn("b", "other", 1, "cpu", "4")
