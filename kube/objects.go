@@ -13,9 +13,12 @@ import (
 )
 
 // Objects are the objects of a cluster that a decision depends on. Their order
-// is kept, and matters: the first of equal nodes is chosen, and budgets are
-// charged in the order given. Informers list in no fixed order; sort what they
-// list by namespace and name, as the API server does, for decisions that repeat.
+// is kept, and matters: the first of equal nodes is chosen, budgets are charged
+// in the order given, and pending pods are nominated in that order.
+//
+// Informers list in no fixed order. For decisions that repeat, sort what they list
+// by namespace and name, as the API server does. Then put the pending pods in order
+// of age, the oldest first, or a waiting pod can lose its turn to later ones.
 type Objects struct {
 	Nodes                []*v1.Node
 	Pods                 []*v1.Pod
