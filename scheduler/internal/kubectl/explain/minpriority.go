@@ -40,6 +40,9 @@ func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Po
 			if r.Outcome == preemption.OutcomePreempt {
 				s.NoteMissingBudgets()
 			}
+			if situation.Unreachable(r.Node) {
+				s.Note("at the lowest priority that gets the pod a node, %s", s.Plugins.Obstacle(pod, r.Node.Name, nil))
+			}
 			d := decision(r)
 			return &explanation.MinPriority{Found: true, Priority: priority, Decision: &d}, nil
 		}

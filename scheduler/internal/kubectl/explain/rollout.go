@@ -97,9 +97,9 @@ func (r rollout) wayOut() string {
 	return "use the strategy Recreate, or a higher maxUnavailable"
 }
 
-// keeps says that the old pods, one of which holds a disk, wait for a new one. It may return "".
-func (r rollout) keeps(pod *preemption.Pod) string {
-	if !r.surges(pod) {
+// keeps says that the old pods, one of which holds a disk, wait for a new one on the node. It may return "".
+func (r rollout) keeps(s *situation.Situation, pod *preemption.Pod, node string) string {
+	if !r.surges(pod) || s.IsUnreachable(node) { // no strategy helps there
 		return ""
 	}
 	return fmt.Sprintf("the rollout keeps the old pod %s until a new one is ready: use the strategy Recreate", r.old[0].Name)
@@ -130,7 +130,7 @@ func oldPods(pods []*preemption.Pod) string {
 	return "the old pods " + someOf(podNames(pods))
 }
 
-// feasibleWithout returns the first node that some of its pods keep from being feasible, or "".
+// feasibleWithout returns the first reachable node that some of its pods keep from being feasible, or "".
 func feasibleWithout(s *situation.Situation, x *preemption.Examination,
 	some func(*preemption.Node) []*preemption.Pod) (string, error) {
 	prepared, err := preemption.All(s.Evaluator.Filters...).Prepare(x.Preemptor, s.Cluster)
@@ -140,7 +140,7 @@ func feasibleWithout(s *situation.Situation, x *preemption.Examination,
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
 		pods := some(n.Node)
-		if len(pods) == 0 || n.Filter.Code != preemption.Unschedulable {
+		if len(pods) == 0 || n.Filter.Code != preemption.Unschedulable || situation.Unreachable(n.Node) {
 			continue
 		}
 		run, err := prepared.Begin(n.Node)

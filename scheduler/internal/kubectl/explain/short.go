@@ -20,10 +20,11 @@ func KeyOf(w explanation.WorkloadOutcome) workload.Key {
 // want. Victims of other pods count only if the question is about their workload.
 func (q Queue) short(s *situation.Situation, r *simulate.Report, c explanation.Consequences) map[workload.Key]bool {
 	short, concerned := map[workload.Key]bool{}, q.concerned(s)
+	stalled := q.alreadyStalled(s, r)
 	for _, w := range c.Workloads {
 		wanted := q.Wanted != nil && slices.ContainsFunc(q.Plan.Specimens(KeyOf(w)), q.Wanted)
 		whole := w.Applied || wanted && q.OneWorkload
-		if (w.Applied || wanted) && w.NotCreated > 0 || whole && w.Lost > 0 {
+		if (whole || wanted && !stalled[KeyOf(w)]) && w.NotCreated > 0 || whole && w.Lost > 0 {
 			short[KeyOf(w)] = true
 		}
 	}
@@ -35,6 +36,18 @@ func (q Queue) short(s *situation.Situation, r *simulate.Report, c explanation.C
 		}
 	}
 	return short
+}
+
+// alreadyStalled returns the workloads whose controllers wait for a pod that the input shows stuck on an unreachable
+// node. They count only if the question names them.
+func (q Queue) alreadyStalled(s *situation.Situation, r *simulate.Report) map[workload.Key]bool {
+	stalled := map[workload.Key]bool{}
+	for _, w := range r.Workloads {
+		if w.WaitsFor != nil && s.NeverStarts(w.WaitsFor) {
+			stalled[workloadOf(q.Plan, w.Workload, nil)] = true
+		}
+	}
+	return stalled
 }
 
 // concerned returns the test for the pods, pending or not, that the question is about.
@@ -57,18 +70,25 @@ func (q Queue) noteUnready(s *situation.Situation, r *simulate.Report) int {
 func notStarted(p *preemption.Pod) bool { return kube.PodOf(p).Status.Phase == "Pending" }
 
 func noteUnready(s *situation.Situation, r *simulate.Report, concerned func(*preemption.Pod) bool) int {
-	var unready []string
+	var unready, neverStart []string
 	for _, p := range s.State.Pods {
 		object := kube.PodOf(p)
-		if p.NodeName == "" || !situation.Unready(object) || s.CannotStart(p) != "" || !concerned(p) {
+		if p.NodeName == "" || !situation.Unready(object) && !s.NeverStarts(p) || s.CannotStart(p) != "" || !concerned(p) {
 			continue
 		}
-		if end := r.Cluster().Pod(p.Namespace, p.Name); end != nil && kube.PodOf(end) == object && end.Termination == preemption.NotTerminating {
+		switch end := r.Cluster().Pod(p.Namespace, p.Name); {
+		case end == nil || kube.PodOf(end) != object || end.Termination != preemption.NotTerminating:
+		case s.NeverStarts(p):
+			neverStart = append(neverStart, p.String()+" on "+p.NodeName)
+		default:
 			unready = append(unready, p.String())
 		}
 	}
 	if len(unready) > 0 {
 		s.Note("pods that have a node but are not ready, for a reason that kubectl describe tells: %s", someOf(unready))
 	}
-	return len(unready)
+	if len(neverStart) > 0 {
+		s.Note("pods that cannot start, because their node is unreachable: %s", someOf(neverStart))
+	}
+	return len(unready) + len(neverStart)
 }

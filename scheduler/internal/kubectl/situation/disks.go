@@ -82,9 +82,8 @@ func (l *Ledger) Users(claim *v1.PersistentVolumeClaim) (pods []string) {
 	return pods
 }
 
-// Obstacle says why a pod cannot start on a node: another node holds one of its disks. Pods that
-// are leaving, if that is not nil, do not count.
-func (l *Ledger) Obstacle(p *preemption.Pod, node string, leaving func(name string) bool) string {
+// diskObstacle names a disk of the pod that another node holds, or is "".
+func (l *Ledger) diskObstacle(p *preemption.Pod, node string, leaving func(name string) bool) string {
 	for _, claim := range claimsOf(p) {
 		users := l.mounts[claim]
 		if len(users) == 0 || !l.attachesOnce(claim) {
@@ -107,27 +106,12 @@ func (l *Ledger) Obstacle(p *preemption.Pod, node string, leaving func(name stri
 	return ""
 }
 
-// Obstructed returns the first of the nodes on which a pod cannot start even after the terminating
-// pods and the victims are gone, and why. It returns nil if there is none.
-func (l *Ledger) Obstructed(c *preemption.Cluster, p *preemption.Pod, nodes []*preemption.Node, victims ...*preemption.Pod) (*preemption.Node, string) {
-	leaving := func(name string) bool {
-		holder := c.Pod(p.Namespace, name)
-		return holder == nil || slices.Contains(victims, holder) || holder.Termination != preemption.NotTerminating && !l.situation.Overdue(holder)
-	}
-	for _, n := range nodes {
-		if why := l.Obstacle(p, n.Name, leaving); why != "" {
-			return n, why
-		}
-	}
-	return nil, ""
-}
-
 // CannotStart says why a bound pod of the input has not started, if another node holds its disk.
 func (s *Situation) CannotStart(p *preemption.Pod) string {
-	if p.NodeName == "" || p.Termination != preemption.NotTerminating || Started(p) {
+	if !awaitsStart(p) {
 		return ""
 	}
-	return s.Plugins.Obstacle(p, p.NodeName, nil)
+	return s.Plugins.diskObstacle(p, p.NodeName, nil)
 }
 
 // attachesOnce follows the attach/detach controller, which refuses a second node for a volume that
