@@ -190,10 +190,29 @@ func preemptors(ctx context.Context, s *situation.Situation, e *explanation.Evic
 	if err != nil {
 		return err
 	}
+	noteWaitingPreemptors(s, r, e.Preemptors, pod)
 	if end := newEnding(r).pods[keyOf(pod)]; end != nil && end.Deleted != "" {
 		s.Note("the pod is deleted for another reason than preemption: %s", end.Deleted)
 	}
 	return nil
+}
+
+// noteWaitingPreemptors quotes the statuses of the listed preemptors, and of the pods whose cascades evict the pod.
+func noteWaitingPreemptors(s *situation.Situation, r *simulate.Report, listed []explanation.Preemptor, pod *preemption.Pod) {
+	threats := map[podKey]bool{}
+	for _, p := range listed {
+		threats[podKey{p.Namespace, p.Name}] = true
+	}
+	isPod := func(victim *preemption.Pod) bool { return keyOf(victim) == keyOf(pod) }
+	for _, p := range r.Preemptions {
+		if !slices.ContainsFunc(p.Victims, isPod) {
+			continue
+		}
+		for i := p.Parent; i >= 0; i = r.Preemptions[i].Parent {
+			threats[keyOf(r.Preemptions[i].By)] = true
+		}
+	}
+	noteStatuses(s, func(p *preemption.Pod) bool { return threats[keyOf(p)] })
 }
 
 // protection says what speaks for the pod and what does not.

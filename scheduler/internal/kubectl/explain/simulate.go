@@ -45,6 +45,7 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	if err != nil {
 		return nil, err
 	}
+	noteStatuses(s, func(*preemption.Pod) bool { return true })
 	noteUnready(s, r, notStarted)
 	x := &Played{Simulation: simulation(s, r), Report: r, HasPods: len(s.Contents.Cluster.Pods) > 0, KnowsBudgets: knowsBudgets(s)}
 	for i := range x.Pods {

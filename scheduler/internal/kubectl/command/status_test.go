@@ -1,0 +1,55 @@
+package command
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption/scheduler/internal/statustext"
+)
+
+var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+
+// unschedulable returns the conditions of a pod for which the plugin has written a message.
+func unschedulable(message string) string {
+	return fmt.Sprintf(`conditions: [{type: PodScheduled, status: "False", message: %q}]`, "0/2 nodes are available. "+statustext.Prefix+message)
+}
+
+func TestEveryWaitInAPodsStatusIsQuoted(t *testing.T) {
+	full := nodesAtNoon + podDoc("db-1", "Deployment", "a1", 100, 4, "") + podDoc("batch-1", "Deployment", "b1", 1, 4, "")
+	for name, message := range map[string]string{
+		"terminating pods": statustext.WaitsForTerminating("a1", noon, noon.Add(time.Minute)),
+		"version 0.17":     "waiting on node a1 until 2026-01-01T12:00:00Z: terminating pods leave enough room.",
+		"nominees":         statustext.WaitsForNominees("a1"),
+		"counted nominees": statustext.NomineesCount,
+		"a delay":          statustext.Delayed(noon),
+		"a back-off":       statustext.BackingOff(time.Minute, "an eviction failed."),
+		"a turn":           statustext.EvictingInTurn("b1", noon, "a PDB allows no more."),
+	} {
+		t.Run(name, func(t *testing.T) {
+			waiting := func(priority int, more string) string {
+				return withStatus(podDoc("web-1", "Deployment", "", priority, 4, more), unschedulable(message))
+			}
+			cluster, quote := full+waiting(100, ""), "its scheduler .*"+regexp.QuoteMeta(message)
+			gang := full + strings.Replace(gangOfTwo, "minCount: 2", "minCount: 1", 1) + waiting(100, inTrain)
+			cascade := full + waiting(200, "nodeSelector: {kubernetes.io/hostname: a1},")
+			named := "pod default/web-1: " + quote
+			runCases(t, []commandCase{
+				{"text", cluster, "", "explain web-1", 0, quote},
+				{"HTML", cluster, "", "explain web-1 -o html", 0, quote},
+				{"no victims", full + waiting(1, ""), "", "explain web-1", 1, quote},
+				{"queue", cluster, "", "explain --all-pending", 0, named},
+				{"beside a manifest", cluster, workloadDoc("Deployment", "new", "replicas: 2,", templateOf("new", 0, "")), "explain", 0, named},
+				{"gang", gang, "", "explain podgroup/train", 0, named},
+				{"simulate", cluster, "", "simulate", 0, named},
+				{"can-evict", cluster, "", "can-evict batch-1", 1, named},
+				{"can-evict by a cascade", cascade, "", "can-evict batch-1", 1, named},
+			})
+			runSilentCases(t, []commandCase{{"a pod that it cannot evict", cluster, "", "can-evict db-1", 0, "its scheduler"}})
+		})
+	}
+	refused := full + withStatus(podDoc("web-1", "Deployment", "", 100, 4, ""), unschedulable("No preemption victims found for incoming pod."))
+	runSilentCases(t, []commandCase{{"an ordinary refusal", refused, "", "simulate", 0, "its scheduler"}})
+}
