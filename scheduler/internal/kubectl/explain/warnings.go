@@ -7,6 +7,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/history"
@@ -38,6 +39,15 @@ func warnings(s *situation.Situation, r *Report) []string {
 			x.Potential, sample.Count(x.Potential))
 	}
 	return list
+}
+
+// notePressure warns if the scheduler may bind the pod to a node whose kubelet rejects it for now.
+func notePressure(s *situation.Situation, r *Report) error {
+	nodes, err := possibleNodes(s, r, func(n *preemption.Node) bool { return situation.RejectingPressure(r.Pod, n) != "" })
+	for _, n := range nodes {
+		s.NotePressure(r.Pod, n)
+	}
+	return err
 }
 
 // warningsOnVictims says what it means that these pods go, whoever it is for.
