@@ -100,3 +100,22 @@ func TestPreemptionDelayIsOnlyNoted(t *testing.T) {
 		{"the pod's status", full + delayed, "", "explain web-1", 0, "gives an autoscaler time"},
 	})
 }
+
+// The zones a and b have a replica each. Two more wait there until web-c has started on c1, which a victim is leaving.
+func TestAWaitingSiblingNamesTheOneThatStartsFirst(t *testing.T) {
+	const spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, " +
+		"labelSelector: {matchLabels: {app: web}}}],"
+	replica := func(name, node string) string { return podDoc(name, "Deployment", node, 100, 1, spread) }
+	nominee := func(name, node string) string { return withStatus(replica(name, ""), "nominatedNodeName: "+node) }
+	cleared := nodesAtNoon + nodeDoc("c1") + replica("web-1", "a1") + replica("web-2", "b1") +
+		nominee("web-a", "a1") + nominee("web-b", "b1") + nominee("web-c", "c1") + marked(podDoc("log-1", "Job", "b1", 1, 0, ""), inTwenty)
+	clearing := cleared + marked(podDoc("batch-1", "Job", "c1", 1, 4, ""), inTwenty)
+	counting := pluginProfile(t, "countNominees: true")
+	const verdict = "once nominated pods such as default/web-c have started"
+	runCases(t, []commandCase{
+		{"the first", clearing, "", "explain web-a" + counting, 0, verdict},
+		{"the second", clearing, "", "explain web-b -o html" + counting, 0, verdict},
+		{"the victim is gone", cleared, "", "explain web-a" + counting, 0, verdict},
+		{"queue", clearing, "", "explain --all-pending --steps" + counting, 0, verdict + ".*" + verdict},
+	})
+}
