@@ -39,3 +39,22 @@ func TestUnquotedArgumentsAreReadAsThePluginDoes(t *testing.T) {
 	kept := strings.Replace(cluster, "app: db", `app: db, keep: "true"`, 1)
 	runCases(t, []commandCase{{"a label value", kept, "", explain("neverEvict: {matchLabels: {keep: true}}"), 0, "^pod/batch-1\n"}})
 }
+
+func TestProfileThatTheSchedulerRefusesIsAWarning(t *testing.T) {
+	cluster := fullNodes + podDoc("web-1", "Deployment", "", 100, 4, "")
+	explain := func(plugins, args string) string {
+		return "explain web-1 --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"+
+			"profiles: [{plugins: {multiPoint: {"+plugins+"}}, pluginConfig: [{name: Preemption, args: {"+args+"}}]}]")
+	}
+	const both, warning = "enabled: [{name: Preemption}]", "refuses to start.*disable it under plugins.multiPoint"
+	runCases(t, []commandCase{
+		{"a wait", cluster, "", explain(both, "waitForTerminating: 1m"), 0, warning},
+		{"turns", cluster, "", explain(both, "evictInTurn: 1m"), 0, warning},
+		{"only DefaultPreemption", cluster, "", explain("", "budgets: Respected"), 0, warning},
+	})
+	runSilentCases(t, []commandCase{
+		{"it is disabled", cluster, "", explain(both+", disabled: [{name: DefaultPreemption}]", "waitForTerminating: 1m"), 0, warning},
+		{"nothing is spared", cluster, "", explain(both, "victims: Best"), 0, warning},
+		{"shadow mode", cluster, "", explain(both, "waitForTerminating: 1m, shadow: true"), 0, warning},
+	})
+}
