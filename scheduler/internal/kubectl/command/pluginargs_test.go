@@ -49,7 +49,7 @@ func TestProfileThatTheSchedulerRefusesIsAWarning(t *testing.T) {
 	const both, warning = "enabled: [{name: Preemption}]", "refuses to start.*disable it under plugins.multiPoint"
 	runCases(t, []commandCase{
 		{"a wait", cluster, "", explain(both, "waitForTerminating: 1m"), 0, warning},
-		{"turns", cluster, "", explain(both, "evictInTurn: 1m"), 0, warning},
+		{"turns", cluster, "", explain(both, "evictInTurn: 1m, budgets: Exact"), 0, warning},
 		{"only DefaultPreemption", cluster, "", explain("", "budgets: Respected"), 0, warning},
 	})
 	runSilentCases(t, []commandCase{

@@ -108,8 +108,9 @@ func TestAWaitingSiblingNamesTheOneThatStartsFirst(t *testing.T) {
 	replica := func(name, node string) string { return podDoc(name, "Deployment", node, 100, 1, spread) }
 	nominee := func(name, node string) string { return withStatus(replica(name, ""), "nominatedNodeName: "+node) }
 	cleared := nodesAtNoon + nodeDoc("c1") + replica("web-1", "a1") + replica("web-2", "b1") +
-		nominee("web-a", "a1") + nominee("web-b", "b1") + nominee("web-c", "c1") + marked(podDoc("log-1", "Job", "b1", 1, 0, ""), inTwenty)
-	clearing := cleared + marked(podDoc("batch-1", "Job", "c1", 1, 4, ""), inTwenty)
+		nominee("web-a", "a1") + nominee("web-b", "b1") + nominee("web-c", "c1") + marked(podDoc("log-1", "Job", "b1", 1, 0, ""), inTwenty) +
+		podDoc("db-0", "StatefulSet", "c1", 200, 3, "")
+	clearing := cleared + marked(podDoc("batch-1", "Job", "c1", 1, 1, ""), inTwenty)
 	counting := pluginProfile(t, "countNominees: true")
 	const verdict = "once nominated pods such as default/web-c have started"
 	runCases(t, []commandCase{
