@@ -120,3 +120,14 @@ func TestAWaitingSiblingNamesTheOneThatStartsFirst(t *testing.T) {
 		{"queue", clearing, "", "explain --all-pending --steps" + counting, 0, verdict + ".*" + verdict},
 	})
 }
+
+// Half of a1 is free, and an old pod leaves the other half in 20 seconds. A dump lists the later of two waiters first.
+func TestWaitersOfADumpStartInOrderOfAge(t *testing.T) {
+	waiter := func(name, created string) string {
+		return withStatus(marked(podDoc(name, "Deployment", "", 100, 2, ""), `creationTimestamp: "2026-01-01T`+created+`Z"`), "nominatedNodeName: a1")
+	}
+	cluster := nodesAtNoon + podDoc("batch-1", "Job", "b1", 1, 4, "") + marked(podDoc("web-old", "Deployment", "a1", 100, 2, ""), inTwenty) +
+		waiter("web-a", "11:59:50") + waiter("web-z", "11:59:30")
+	const order = `simulate -o 'jsonpath={range .events[?(@.kind=="placed")]}{.pod.name} {end}'`
+	runCases(t, []commandCase{{"simulate", cluster, "", order + pluginProfile(t, "waitForTerminating: 1m"), 0, "^web-z web-a "}})
+}
