@@ -53,3 +53,20 @@ func TestEveryWaitInAPodsStatusIsQuoted(t *testing.T) {
 	refused := full + withStatus(podDoc("web-1", "Deployment", "", 100, 4, ""), unschedulable("No preemption victims found for incoming pod."))
 	runSilentCases(t, []commandCase{{"an ordinary refusal", refused, "", "simulate", 0, "its scheduler"}})
 }
+
+// An old pod leaves a1 in 20 seconds. Its successor waits there, and could evict batch-1 from b1.
+func TestTheLimitInAPodsStatusEndsItsWait(t *testing.T) {
+	until := func(limit time.Duration) string {
+		message := statustext.WaitsForTerminating("a1", noon.Add(20*time.Second), noon.Add(limit))
+		return nodesAtNoon + podDoc("batch-1", "Deployment", "b1", 1, 4, "") + marked(podDoc("web-1", "Deployment", "a1", 100, 4, ""), inTwenty) +
+			withStatus(podDoc("web-2", "Deployment", "", 100, 4, ""), "nominatedNodeName: a1, "+unschedulable(message))
+	}
+	waiting := pluginProfile(t, "waitForTerminating: 1m")
+	const evictions = "simulate -o 'jsonpath={range .preemptions[*]}{.victims[*].name} at {.at}{end};'"
+	runCases(t, []commandCase{
+		{"it is over", until(0), "", "explain web-2 -o name" + waiting, 0, "^pod/batch-1\n"},
+		{"it is over in a simulation", until(0), "", evictions + waiting, 0, "^batch-1 at 0;"},
+		{"it is not over", until(5 * time.Second), "", "explain web-2" + waiting, 0, "It waits, and evicts nobody.*stops waiting at 2026-01-01T12:00:05Z"},
+		{"it is long enough", until(30 * time.Second), "", evictions + waiting, 0, "^;"},
+	})
+}

@@ -7,7 +7,14 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/statustext"
 )
+
+// mayWait is false once the limit that the plugin has written into a pod's status has ended its waits for terminating pods.
+func mayWait(p *preemption.Pod, now time.Time) bool {
+	limit, found := statustext.EndOfWaits(UnschedulableMessage(p))
+	return !found || now.Before(limit)
+}
 
 // waitFor is the plugin's rule. It counts on no pod beside a stuck victim, because the node may be at fault.
 func (s *Situation) waitFor(now time.Time) func(*preemption.Pod, []*preemption.Pod) bool {
