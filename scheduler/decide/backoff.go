@@ -1,11 +1,12 @@
 package decide
 
 import (
-	"fmt"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	fwk "k8s.io/kube-scheduler/framework"
+
+	"example.com/preemption/scheduler/internal/statustext"
 )
 
 // A cause is a reason to wait. Its delay doubles each time, up to the longest.
@@ -55,7 +56,7 @@ func (p *preemptor) backOff(c cause, since time.Time, reason string) {
 	delay := c.next(b.delays[c])
 	b.delays[c], b.keepsRoom = delay, delay <= longestWithRoom
 	until := since.Add(delay)
-	b.status = fwk.NewStatus(fwk.Unschedulable, fmt.Sprintf("backing off for %v because %s", time.Until(until).Round(time.Second), reason))
+	b.status = fwk.NewStatus(fwk.Unschedulable, statustext.BackingOff(time.Until(until), reason))
 	var h hold
 	h.add(RuleBackoff, until)
 	p.enter(phaseBackingOff, h)

@@ -12,6 +12,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 	"example.com/preemption/kube"
 )
 
@@ -48,16 +49,18 @@ func (a *attempt) countNominees(preemptor *preemption.Pod) error {
 // countingView has the library's filters count the same nominees outside a decision.
 type countingView struct {
 	*preemption.Cluster
-	counted sets.Set[*preemption.Pod]
+	waiting.Counted[*preemption.Pod]
 }
-
-func (v *countingView) CountsNominee(p *preemption.Pod) bool { return v.counted.Has(p) }
 
 func (a *attempt) view() preemption.View {
 	if len(a.counted) == 0 {
 		return a.state.cluster
 	}
-	return &countingView{a.state.cluster, sets.New(a.counted...)}
+	counted := make(waiting.Counted[*preemption.Pod], len(a.counted))
+	for _, p := range a.counted {
+		counted[p] = true
+	}
+	return &countingView{a.state.cluster, counted}
 }
 
 // cycleOn returns the cycle for a test of one node, with the counted nominees of the others. The test adds the node's own.

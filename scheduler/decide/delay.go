@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"fmt"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -10,7 +9,9 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 	"example.com/preemption/kube"
+	"example.com/preemption/scheduler/internal/statustext"
 )
 
 // With PreemptionDelay each attempt decides as usual. While a new node could spare the victims, the pod evicts nobody. It
@@ -25,9 +26,9 @@ func (a *attempt) delay() time.Duration {
 	if err != nil { // nothing shows that it is exempt
 		return a.policy.PreemptionDelay
 	}
-	withRealVictim := preemption.Result{Preemptor: pod, Outcome: preemption.OutcomePreempt, Delete: []*preemption.Pod{{Priority: 0}}}
+	needsOwnNode := pod.NodeName != "" || pod.Pinned()
 	skips := a.policy.SkipDelayFromPriority != nil && pod.Priority >= *a.policy.SkipDelayFromPriority
-	if skips || pod.PreemptionPolicy == preemption.PreemptNever || !withRealVictim.WorthDelaying() {
+	if skips || pod.PreemptionPolicy == preemption.PreemptNever || !waiting.MayDelay(pod.Priority, needsOwnNode) {
 		return 0
 	}
 	return a.policy.PreemptionDelay
@@ -55,6 +56,5 @@ func (a *attempt) awaitNode() (*fwk.PostFilterResult, *fwk.Status) {
 	d.Outcome, d.Node, d.Victims, d.Violations = Delayed, "", nil, 0
 	h.endBy(a.guard.held.until) // a placeholder's minRunTime may end sooner
 	a.turn.end(phaseIdle, h)
-	message := fmt.Sprintf("delayed until %s, in case a node is added.", a.delayEnds.UTC().Format(time.RFC3339))
-	return framework.NewPostFilterResultWithNominatedNode(""), fwk.NewStatus(fwk.Unschedulable, message)
+	return framework.NewPostFilterResultWithNominatedNode(""), fwk.NewStatus(fwk.Unschedulable, statustext.Delayed(a.delayEnds))
 }

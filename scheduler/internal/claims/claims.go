@@ -11,6 +11,8 @@ import (
 // A Reader is embedded in one of an evaluator's filters, where the library finds it.
 type Reader struct{}
 
+var _ waiting.VolumeFilter[*preemption.Pod] = Reader{}
+
 // VolumeClaims leaves out ephemeral volumes, because a replacement gets new ones.
 func (Reader) VolumeClaims(p *preemption.Pod) (claims []waiting.Claim) {
 	pod := kube.PodOf(p)
