@@ -67,6 +67,11 @@ var situations = []situation{
 		p.addYoungest(3, workload{})
 		p.refuseAll(20*time.Second, errWebhook)
 	}},
+	// In a minute the plugin comes to suspect every cheap victim.
+	{name: "long-outage", preemptors: 3, within: 2 * time.Minute, evictions: 3, onlyYoung: true, prepare: func(p *play) {
+		p.addYoungest(3, workload{})
+		p.refuseAll(time.Minute, errWebhook)
+	}},
 	{name: "general-denial", preemptors: 3, within: time.Minute, evictions: 3, onlyYoung: true, prepare: func(p *play) {
 		p.addYoungest(3, workload{})
 		p.refuseAll(8*time.Second, errDenied)
