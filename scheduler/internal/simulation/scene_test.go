@@ -97,11 +97,32 @@ type scene func(*play) (begin func())
 
 // play calls judge twelve minutes later.
 func (s scene) play(t *testing.T, args string, judge func(*play)) {
+	s.playWith(t, profileWith(t, args), judge)
+}
+
+func (s scene) playWith(t *testing.T, profile config.KubeSchedulerProfile, judge func(*play)) {
 	var begin func()
-	stage(t, trouble{}, 0, profileWith(t, args), func(p *play) { begin = s(p) }, func(p *play) {
+	stage(t, trouble{}, 0, profile, func(p *play) { begin = s(p) }, func(p *play) {
 		time.Sleep(10 * time.Second)
 		p.locked(begin)
 		time.Sleep(12 * time.Minute)
 		p.locked(func() { judge(p) })
 	})
+}
+
+// wantLikeStock plays a scene with DefaultPreemption and with the plugin. With both, each pod whose name begins so has to be
+// bound within the limit. The plugin may evict no more pods than DefaultPreemption.
+func (s scene) wantLikeStock(t *testing.T, args, prefix string, seconds float64) {
+	t.Helper()
+	victims := map[string]int{}
+	for _, args := range []string{stockArgs, args} {
+		s.play(t, args, func(p *play) {
+			victims[args] = len(p.victims)
+			longest := p.longestPending(prefix)
+			t.Logf("%s: %d victims, and a pod of %s is pending for %.0f s", args, victims[args], prefix, longest)
+			if longest > seconds || victims[args] > victims[stockArgs] {
+				t.Errorf("want at most %.0f s and %d victims:\n%s", seconds, victims[stockArgs], p.story())
+			}
+		})
+	}
 }
