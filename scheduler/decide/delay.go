@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -49,6 +50,14 @@ func (a *attempt) readDelay() {
 }
 
 func (a *attempt) inDelay() bool { return a.guard != nil && a.guard.now.Before(a.delayEnds) }
+
+// victimsEndSoon reports whether the decision deletes nobody, and WaitForTerminating accepts all its victims. A delay would
+// then only give their room to other pods.
+func (a *attempt) victimsEndSoon() bool {
+	accepts := a.waitFor()
+	mayHang := func(p *preemption.Pod) bool { return !accepts(p, nil) }
+	return len(a.choice.Delete) == 0 && !slices.ContainsFunc(a.choice.Terminating, mayHang)
+}
 
 // awaitNode ends a delayed attempt.
 func (a *attempt) awaitNode() (*fwk.PostFilterResult, *fwk.Status) {

@@ -113,3 +113,20 @@ func TestTheOtherWaitsStandDuringTheDelay(t *testing.T) {
 	oneByOne(1, 12, 20, 30).wantAtMost(t, delayWith(allWaits), tally{longestWait: 35})
 	growth(12, 12, asItIs).wantAtMost(t, delayWith(allWaits), tally{victims: 12, longestWait: 155})
 }
+
+// Both pods of the only node are terminating when the urgent pod arrives, so it has to evict nobody. If it were delayed, their
+// replacements would refill the node.
+func TestAPodWhoseVictimsAllEndSoonIsNotDelayed(t *testing.T) {
+	for name, priority := range map[string]int32{"the replacements never preempt": 0, "they may be nominated": preemptorPriority} {
+		t.Run(name, func(t *testing.T) {
+			scene(func(p *play) func() {
+				p.fill("a", service("quick", priority, 1000, 10), service("slow", priority, 1000, 30))
+				return func() {
+					p.terminate(p.pods["quick-01"])
+					p.terminate(p.pods["slow-01"])
+					p.in(2, func() { p.addPod(service("urgent", 2000, 2000, 30)) })
+				}
+			}).wantLikeStock(t, delayWith(allWaits), "urgent", 35)
+		})
+	}
+}
