@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/cycles"
 	"example.com/preemption/internal/testkit/fixture"
 )
 
 var (
-	noon     = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	noon     = cycles.At(0)
 	planners = []preemption.Planner{preemption.GivenPlacement{}, preemption.BestPlacement{}}
 )
 

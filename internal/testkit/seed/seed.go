@@ -24,6 +24,15 @@ func init() {
 	}
 }
 
+// Value returns the seed, for a test that draws without rapid.
+func Value() uint64 {
+	value, err := strconv.ParseUint(fromEnvironment(), 0, 64)
+	if err != nil {
+		panic(err) // init has parsed it already
+	}
+	return value
+}
+
 // Check fails if the seed has been overwritten. Every package with properties calls it in a test,
 // because go test notices only variables that are read there. It would otherwise answer for a fresh
 // seed from its cache.
