@@ -1,0 +1,72 @@
+package waiting
+
+import (
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/cycles"
+	"example.com/preemption/internal/testkit/size"
+)
+
+// These tests play whole invented clusters, once with the advised settings and once without WaitFor and CountNominees.
+// The site itself fails a test if a victim is illegal, a node is overcommitted, or the nominations do not come to rest.
+
+// play returns the sum of the scores of so many sites. RAPID_SEED chooses which.
+func play(t *testing.T, sites int, traits cycles.Traits, faults cycles.Faults, settings cycles.Settings) (sum cycles.Score) {
+	settings.Adjust = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+		e.SpareLastReplicas, e.Eligible = true, preemption.SpareStuck(now, 2*time.Minute)
+	}
+	for _, seed := range cycles.Seeds(sites) {
+		settings.Planner = planners[seed/2%2]
+		s := cycles.Draw(t, seed, traits, faults, settings)
+		s.Play(3 * cycles.Busy)
+		sum.Add(s.Score)
+	}
+	return sum
+}
+
+// TestRolloutsAtThreePriorities has the figures of docs/policies.md and the README.
+func TestRolloutsAtThreePriorities(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		sites  int
+		traits cycles.Traits
+	}{
+		{"rollouts", size.Of(30, 300), cycles.Traits{}},
+		{"the highest service keeps restarting", size.Of(100, 1000), cycles.Traits{Stream: true}},
+		{"with gangs", size.Of(30, 300), cycles.Traits{Stream: true, Gangs: true}},
+		{"on many nodes", 1, cycles.Traits{Stream: true, NodeCount: size.Of(120, 5000)}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			without := play(t, tt.sites, tt.traits, cycles.Faults{}, cycles.Settings{})
+			with := play(t, tt.sites, tt.traits, cycles.Faults{}, advised)
+			t.Logf("%d clusters\nwithout the settings: %v\nwith them:            %v", tt.sites, without, with)
+			if with.LongestWait > 180 {
+				t.Errorf("a pod waits for %d s; want at most three minutes", with.LongestWait)
+			}
+			if 4*with.Victims >= without.Victims {
+				t.Errorf("%d victims; want less than a quarter of %d", with.Victims, without.Victims)
+			}
+		})
+	}
+}
+
+// Here some pods may never start with either scheduler, because their nodes are refused, or taken by hanging pods.
+func TestMixedSites(t *testing.T) {
+	mixed := cycles.Traits{Stream: true, Sizes: true, Constraints: true, Gangs: true, Growth: true}
+	for name, faults := range map[string]cycles.Faults{
+		"no faults": {}, "hanging pods": {Hanging: 0.03}, "an extender": {RefusedNodes: 0.25},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			sites := size.Of(20, 200)
+			without, with := play(t, sites, mixed, faults, cycles.Settings{}), play(t, sites, mixed, faults, advised)
+			t.Logf("%d clusters\nwithout the settings: %v\nwith them:            %v", sites, without, with)
+			if with.Victims >= without.Victims {
+				t.Errorf("%d victims; want fewer than %d", with.Victims, without.Victims)
+			}
+		})
+	}
+}
