@@ -1,0 +1,166 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/cycles"
+)
+
+// install makes the example the scheduler of a site. The site calls it only after a change, or when it has asked for that.
+func install(t *testing.T, site *cycles.Site) *scheduler {
+	s := newScheduler(site.Cluster, api{
+		now:  func() time.Time { return cycles.At(site.Now) },
+		bind: func(_ context.Context, p *preemption.Pod, node string) error { return site.Bind(p, node) },
+		evict: func(_ context.Context, victim *preemption.Pod) error {
+			err := site.Evict(victim)
+			if errors.Is(err, cycles.ErrDenied) {
+				return fmt.Errorf("%w: %w", errDenied, err)
+			}
+			return err
+		},
+	})
+	site.Arrived = s.submit
+	site.Pass = func() time.Time {
+		next, err := s.pass(t.Context())
+		if errors.Is(err, preemption.ErrStale) {
+			t.Errorf("second %d: %v", site.Now, err)
+		}
+		return next
+	}
+	return s
+}
+
+// quietSite has one pod on each node, and nothing happens by itself.
+func quietSite(t *testing.T, pods ...*preemption.Pod) (*cycles.Site, *scheduler) {
+	state := preemption.ClusterState{Pods: pods}
+	for i, p := range pods {
+		p.NodeName, p.GracePeriod, p.Labels = fmt.Sprint("n", i), 0, map[string]string{"app": p.Owner.Name}
+		size := preemption.Resources{preemption.CPU: p.Requests[preemption.CPU], preemption.PodCount: 110}
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: p.NodeName, Allocatable: size})
+	}
+	site := cycles.New(t, state, cycles.Settings{})
+	return site, install(t, site)
+}
+
+func replicas(app string, count int, priority int32) (pods []*preemption.Pod) {
+	for i := range count {
+		pods = append(pods, pod(app, i, priority))
+	}
+	return pods
+}
+
+func want[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s: got %v, want %v", what, got, want)
+	}
+}
+
+// For the first minute all evictions fail. The pod does not turn to the last replica of db meanwhile.
+func TestAFailedEvictionIsTriedAgain(t *testing.T) {
+	site, _ := quietSite(t, append(replicas("batch", 3, 10), pod("db", 0, 10))...)
+	site.EvictionsDownUntil = 60
+	web := site.Submit(pod("web", 0, 1000))
+	site.Play(300)
+	want(t, "the start", web.Started, 60+cycles.Grace)
+	want(t, "victims", site.Victims, 1)
+	want(t, "db", site.Pod("shop", "db-0") != nil, true)
+}
+
+func TestAFailedBindingIsTriedAgain(t *testing.T) {
+	site, _ := quietSite(t, replicas("batch", 2, 10)...)
+	site.FailedBindings = 1
+	site.After(42, func() { site.FailedBindings = 0 })
+	web := site.Submit(pod("web", 0, 1000))
+	site.Play(300)
+	want(t, "the start", web.Started, 45)
+	want(t, "victims", site.Victims, 1)
+}
+
+// The pod needs all three pods of a node, and the second eviction fails.
+func TestOnlyAnEvictionThatSucceedsChargesAPDB(t *testing.T) {
+	pdb := &preemption.PodDisruptionBudget{Namespace: "shop", Name: "all", Selector: &preemption.Selector{}, Allowed: 5}
+	state := preemption.ClusterState{Pods: replicas("batch", 3, 10), DisruptionBudgets: []*preemption.PodDisruptionBudget{pdb}}
+	state.Nodes = []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 3000, preemption.PodCount: 110}}}
+	web := pod("web", 0, 1000)
+	web.Requests[preemption.CPU] = 3000
+	for _, p := range state.Pods {
+		p.NodeName, p.Labels = "n", map[string]string{"app": "batch"}
+	}
+	pdb.Selector.MatchLabels, state.Pods = state.Pods[0].Labels, append(state.Pods, web)
+	cluster, err := preemption.NewCluster(state)
+	check(err)
+	var asked []string
+	s := newScheduler(cluster, api{now: func() time.Time { return cycles.At(0) }, evict: func(_ context.Context, victim *preemption.Pod) error {
+		asked = append(asked, victim.Name)
+		if len(asked) == 2 {
+			return context.DeadlineExceeded
+		}
+		return nil
+	}})
+	s.submit(web)
+	next, err := s.pass(t.Context())
+
+	want(t, "the error", errors.Is(err, context.DeadlineExceeded), true)
+	want(t, "the next pass", next, cycles.At(5))
+	want(t, "requests", len(asked), 2)
+	want(t, "nominees", len(cluster.NominatedTo("n")), 1)
+	want(t, "recent victims", len(s.victims), 1)
+	charged := cluster.DisruptionBudgets()[0]
+	want(t, "allowed", charged.Allowed, 4)
+	want(t, "disrupted", slices.Equal(charged.Disrupted, asked[:1]), true)
+	want(t, "the evicted pod is due", cluster.Pod("shop", asked[0]).TerminatesAt, cycles.At(30))
+	want(t, "the other one", cluster.Pod("shop", asked[1]).Termination, preemption.NotTerminating)
+}
+
+// With one try in five seconds, the first denials would be forgotten before the last pod was tried.
+func TestManyDeniedPodsDelayNobody(t *testing.T) {
+	site, _ := quietSite(t, append(replicas("guarded", 200, 0), replicas("batch", 2, 10)...)...)
+	site.Deploy(&cycles.Service{Template: *pod("guarded", 0, 0), Denied: true}, nil)
+	web := site.Submit(pod("web", 0, 1000))
+	site.Play(300)
+	want(t, "the start", web.Started, cycles.Grace)
+}
+
+func TestADenialIsForgotten(t *testing.T) {
+	site, s := quietSite(t, pod("guarded", 0, 0))
+	guarded := &cycles.Service{Template: *pod("guarded", 0, 0), Denied: true}
+	site.Deploy(guarded, nil)
+	site.After(60, func() { guarded.Denied = false })
+	web := site.Submit(pod("web", 0, 1000))
+	site.Play(1000)
+	want(t, "the start", web.Started, 605+cycles.Grace)
+	want(t, "denials", len(s.denied), 0)
+}
+
+func TestAWithdrawnPodEvictsNobody(t *testing.T) {
+	site, s := quietSite(t, replicas("batch", 2, 10)...)
+	site.EvictionsDownUntil = 20
+	web := pod("web", 0, 1000)
+	site.Submit(web)
+	site.After(10, func() { site.Remove(web) })
+	site.Play(100)
+	want(t, "victims", site.Victims, 0)
+	want(t, "the queue", len(s.queue), 0)
+}
+
+func TestRecentVictimsStayBounded(t *testing.T) {
+	site, s := quietSite(t, replicas("batch", 2, 10)...)
+	site.Submit(pod("web", 0, 1000))
+	site.Play(100)
+	want(t, "recent victims", len(s.victims), 1)
+
+	s.victims = slices.Repeat(s.victims, 2*mostRecent)
+	site.Pass()
+	want(t, "after a flood", len(s.victims), mostRecent)
+
+	site.Now += 3600
+	site.Pass()
+	want(t, "an hour later", len(s.victims), 0)
+}
