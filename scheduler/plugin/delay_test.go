@@ -93,6 +93,9 @@ func TestWhenTheDelayEnds(t *testing.T) {
 		"it was behind a gate":          {refused(v1.PodReasonSchedulingGated, time.Hour), "00:02:00"},
 		"just below the exemption":      {func(s *setup, _ *v1.Pod) { s.args.SkipDelayFromPriority = new(int32(101)) }, "00:02:00"},
 		"its victim terminates slowly":  {func(s *setup, _ *v1.Pod) { s.pods[0] = endingIn(time.Hour, s.pods[0]) }, "00:02:00"},
+		"too slowly for waitForTerminating": {func(s *setup, _ *v1.Pod) {
+			s.args.WaitForTerminating, s.pods[0] = "1m", endingIn(61*time.Second, s.pods[0])
+		}, "00:02:00"},
 	} {
 		inVirtualTime(t, name, func(t *testing.T) {
 			s, p := delaying(), urgent("new")
