@@ -49,11 +49,11 @@ func (d *Decider) yieldsTo(priority int32, p *preemptor) bool {
 	return waits && priority < corev1helpers.PodPriority(p.pods[0])
 }
 
-// lowestWithFreedRoom returns the lowest priority of the single nominees whose room has begun to come free, or MaxInt32.
+// lowestWithFreedRoom returns the lowest priority of the nominees whose room has begun to come free, or MaxInt32.
 func (d *Decider) lowestWithFreedRoom() int32 {
 	lowest := int32(math.MaxInt32)
 	d.siblings.each(func(_ types.UID, p *preemptor) {
-		if p.place.node != "" && d.anyGone(p.awaited()) && d.pending(p.pods[0]) {
+		if d.anyGone(p.awaited()) && slices.ContainsFunc(p.pods, d.pending) {
 			lowest = min(lowest, corev1helpers.PodPriority(p.pods[0]))
 		}
 	})
