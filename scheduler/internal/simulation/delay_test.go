@@ -43,6 +43,8 @@ func TestNobodyIsEvictedIfANodeComes(t *testing.T) {
 	for _, other := range []string{"", allWaits, "minRunTime: 24h1m", "budgets: Exact, evictInTurn: 1m", "crossCheck: Full"} {
 		arrivals(8, func(p *play) { p.in(10, p.autoscale) }).wantAtMost(t, delayWith(other), tally{longestWait: 72})
 	}
+	inFourMinutes := func(p *play) { p.in(180, p.autoscale) }
+	arrivals(8, inFourMinutes).wantAtMost(t, "{preemptionDelay: 6m, "+allWaits+"}", tally{longestWait: 242})
 }
 
 func TestDelayedPodsAllStartIfNoNodeComes(t *testing.T) {
