@@ -159,3 +159,41 @@ func TestAReplicaWaitsForItsSibling(t *testing.T) {
 		}
 	}
 }
+
+// Every twenty seconds a higher pod is deleted, and its replacement comes just as the room that api has waited for is free.
+func TestAllWaitsOfAPodHaveOneLimit(t *testing.T) {
+	const s = time.Second
+	for patience, wantStart := range map[time.Duration]time.Duration{time.Minute: 101 * s, 2 * time.Minute: 161 * s} {
+		for _, group := range []string{"", "gang"} {
+			api := sized("api", "", 100, 1)
+			api.Group = group
+			w := simulate.World{
+				Gangs: []*preemption.Gang{{Name: "gang", Priority: 100, MinCount: 1}}, Arrivals: []simulate.Arrival{{Pod: api}}, SkipBackOff: true,
+			}
+			state := preemption.ClusterState{Pods: []*preemption.Pod{sized("batch", "n30", 1, 1)}}
+			for i := range 31 {
+				node, deleted := fmt.Sprint("n", i), time.Duration(20*i)*s
+				labels := map[string]string{"name": node}
+				state.Nodes = append(state.Nodes, &preemption.Node{Name: node, Labels: labels, Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 9}})
+				if i < 30 {
+					old, fresh := sized("old-"+node, node, 200, 1), sized("new-"+node, "", 200, 1)
+					fresh.NodeSelector, state.Pods = labels, append(state.Pods, old)
+					w.Deletions = append(w.Deletions, simulate.Deletion{At: deleted, Name: old.Name})
+					w.Arrivals = append(w.Arrivals, simulate.Arrival{At: deleted + 30*s, Pod: fresh})
+				}
+			}
+			w.Cluster = fixture.NewCluster(t, state)
+			w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+				e.WaitFor = preemption.EndingWithin(now, patience)
+			}
+			r, err := simulate.Run(t.Context(), w)
+			if err != nil {
+				t.Fatal(err)
+			}
+			end := r.Pods[slices.IndexFunc(r.Pods, func(p simulate.PodReport) bool { return p.Pod.Name == "api" })]
+			if end.First != wantStart {
+				t.Errorf("patience %v, group %q: api starts after %v, want %v", patience, group, end.First, wantStart)
+			}
+		}
+	}
+}
