@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"slices"
+	"time"
 
 	"example.com/preemption"
 )
@@ -23,7 +24,7 @@ func main() {
 		{Node: &preemption.Node{Name: "b", Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{batch}},
 	}
 	try := func(when string, p *preemption.Pod) {
-		outcome, c, err := preempt(p, nodes, nil)
+		outcome, c, err := preempt(p, time.Now(), nodes, nil)
 		switch {
 		case err != nil:
 			log.Fatal(err)
@@ -62,7 +63,7 @@ func burst() {
 	}
 	for i := range 3 {
 		urgent := pod(fmt.Sprint("urgent-", i), "", 100, 2)
-		outcome, c, err := preempt(urgent, nodes, pdbs)
+		outcome, c, err := preempt(urgent, time.Now(), nodes, pdbs)
 		if err != nil {
 			log.Fatal(err)
 		}

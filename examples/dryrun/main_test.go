@@ -2,6 +2,7 @@ package main
 
 import (
 	"testing"
+	"time"
 
 	"example.com/preemption"
 )
@@ -43,10 +44,10 @@ func TestFailedDryRunCostsOnlyItsNode(t *testing.T) {
 		{Node: &preemption.Node{Name: "b", Allocatable: one}, pods: []*preemption.Pod{other}},
 	}
 	pending := &preemption.Pod{Name: "pending", Priority: 1, Requests: one}
-	if _, best, err := preempt(pending, nodes, nil); err != nil || best.Node.Name != "b" {
+	if _, best, err := preempt(pending, time.Now(), nodes, nil); err != nil || best.Node.Name != "b" {
 		t.Errorf("the candidate is %v with error %v, want node b", best, err)
 	}
-	if _, _, err := preempt(pending, nodes[:1], nil); err == nil {
+	if _, _, err := preempt(pending, time.Now(), nodes[:1], nil); err == nil {
 		t.Error("no node is a candidate, but the failure is not returned")
 	}
 }
@@ -59,7 +60,7 @@ func TestPodGoesToItsNominatedNode(t *testing.T) {
 		{Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 4}}, nominated: []*preemption.Pod{low}},
 		{Node: &preemption.Node{Name: "b", Allocatable: preemption.Resources{gpu: 2}}, nominated: []*preemption.Pod{high}},
 	}
-	if outcome, c, err := preempt(high, nodes, nil); err != nil || outcome != preemption.OutcomeFits || c.Node.Name != "b" {
+	if outcome, c, err := preempt(high, time.Now(), nodes, nil); err != nil || outcome != preemption.OutcomeFits || c.Node.Name != "b" {
 		t.Errorf("the outcome is %s with %+v and error %v, want a fit on b", outcome, c, err)
 	}
 }
@@ -71,7 +72,7 @@ func TestLostGPUMattersOnlyToPodsThatWantOne(t *testing.T) {
 		pods: []*preemption.Pod{pod("train", "a", 1000, 2), pod("batch", "a", 0, 0)},
 	}}
 	for gpus, want := range []preemption.Outcome{preemption.OutcomeFits, preemption.OutcomeUnhelpful} {
-		if got, _, err := preempt(pod("web", "", 100, int64(gpus)), nodes, nil); err != nil || got != want {
+		if got, _, err := preempt(pod("web", "", 100, int64(gpus)), time.Now(), nodes, nil); err != nil || got != want {
 			t.Errorf("with %d GPUs the outcome is %s with error %v, want %s", gpus, got, err, want)
 		}
 	}
