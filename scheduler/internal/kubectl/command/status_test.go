@@ -68,5 +68,20 @@ func TestTheLimitInAPodsStatusEndsItsWait(t *testing.T) {
 		{"it is over in a simulation", until(0), "", evictions + waiting, 0, "^batch-1 at 0;"},
 		{"it is not over", until(5 * time.Second), "", "explain web-2" + waiting, 0, "It waits, and evicts nobody.*stops waiting at 2026-01-01T12:00:05Z"},
 		{"it is long enough", until(30 * time.Second), "", evictions + waiting, 0, "^;"},
+		{"it ends with the old pod", until(20 * time.Second), "", evictions + waiting, 0, "^;"},
+		{"it ends before", until(5 * time.Second), "", "simulate" + waiting, 0, "1 evicted.*evict earlier than the limit"},
+		{"can-evict", until(5 * time.Second), "", "can-evict batch-1" + waiting, 1, "web-2"},
+		{"beside a manifest", until(5 * time.Second), doc("v1 Pod", "new", podSpec(1, 0, "")), "simulate" + waiting, 0,
+			"Also evicted without the manifest: default/batch-1"},
 	})
+}
+
+// Old pods leave a1 in 3 and in 20 seconds. The earlier of two waiters gets the first room, and so starts before its limit.
+func TestAWaiterThatStartsBeforeItsLimitEvictsNobody(t *testing.T) {
+	half := func(name, node string) string { return podDoc(name, "Deployment", node, 100, 2, "") }
+	message := statustext.WaitsForTerminating("a1", noon.Add(20*time.Second), noon.Add(10*time.Second))
+	cluster := nodesAtNoon + podDoc("batch-1", "Deployment", "b1", 1, 4, "") +
+		marked(half("web-1", "a1"), `deletionTimestamp: "2026-01-01T12:00:03Z"`) + marked(half("web-2", "a1"), inTwenty) +
+		withStatus(half("web-3", ""), "nominatedNodeName: a1, "+unschedulable(message)) + withStatus(half("web-4", ""), "nominatedNodeName: a1")
+	runCases(t, []commandCase{{"simulate", cluster, "", "simulate" + pluginProfile(t, "waitForTerminating: 1m"), 0, "2 pods started, 0 evicted"}})
 }

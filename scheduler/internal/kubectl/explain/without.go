@@ -55,7 +55,7 @@ func simulateWithoutManifest(ctx context.Context, s *situation.Situation) (*simu
 	if err != nil {
 		return nil, nil, err
 	}
-	r, err := simulate.Run(ctx, m.World) // unlike m.Run, it does not look for races
+	r, err := m.Play(ctx)
 	if err != nil {
 		return nil, nil, err
 	}

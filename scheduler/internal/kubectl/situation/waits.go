@@ -10,10 +10,19 @@ import (
 	"example.com/preemption/scheduler/internal/statustext"
 )
 
-// mayWait is false once the limit that the plugin has written into a pod's status has ended its waits for terminating pods.
-func mayWait(p *preemption.Pod, now time.Time) bool {
-	limit, found := statustext.EndOfWaits(UnschedulableMessage(p))
-	return !found || now.Before(limit)
+// EndOfWaits returns the limit that the plugin has written into a pod's status. It is zero if there is none, or if the
+// profile lets no pod wait for terminating pods.
+func (s *Situation) EndOfWaits(p *preemption.Pod) time.Time {
+	if s.Config.policy.WaitForTerminating <= 0 {
+		return time.Time{}
+	}
+	limit, _ := statustext.EndOfWaits(UnschedulableMessage(p))
+	return limit
+}
+
+func (s *Situation) mayWait(p *preemption.Pod, now time.Time) bool {
+	limit := s.EndOfWaits(p)
+	return limit.IsZero() || now.Before(limit)
 }
 
 // waitFor is the plugin's rule. It counts on no pod beside a stuck victim, because the node may be at fault.
