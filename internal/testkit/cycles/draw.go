@@ -119,7 +119,9 @@ func (d *drawing) addServices() {
 		}
 	}
 	highest := slices.MaxFunc(d.services, func(a, b *Service) int { return cmp.Compare(a.Template.Priority, b.Template.Priority) })
-	for at, pause := 1, d.pick(6, 12, 20); at < Busy && d.Stream && !highest.Gang; at += pause {
+	// Time has whole seconds here. With a pause that divides the grace period, a higher pod would arrive at the very moment
+	// when a victim is gone, again and again.
+	for at, pause := 1, d.pick(7, 11, 19); at < Busy && d.Stream && !highest.Gang; at += pause {
 		d.After(at, func() { d.DeleteOldest(highest) })
 	}
 }
