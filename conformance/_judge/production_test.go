@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -20,32 +21,88 @@ import (
 // BenchmarkProductionPods times Preempt beside the dry runs and choice of DefaultPreemption with its default
 // sample. Each side carries out every decision before the next. The library's time includes its filters, Commit
 // and the updates, while upstream's leaves out PreFilter, Filter and its cache. Run it with -benchtime 3x.
+//
+// The library decides with the zero Evaluator, and with the settings of examples/services while some pods terminate.
 func BenchmarkProductionPods(b *testing.B) {
 	const decisions = 300 // in an op; only 500 nodes can take a pod with anti-affinity to its own app
 	c := workload.Production(5000, seed)
 	state, err := replay.State(&c, replay.Releases[Release])
 	check(b, err)
+	for _, p := range state.Pods {
+		p.Owner = preemption.Owner{Kind: "ReplicaSet", Name: p.Labels["app"]}
+	}
 
 	for _, p := range workload.ProductionPods() {
-		b.Run(p.Name, func(b *testing.B) {
-			upstream, found := timeSampled(b, &c, p)
-			var ours time.Duration
-			for b.Loop() {
-				cluster, err := preemption.NewCluster(state)
-				check(b, err)
-				preemptAndBind(b, cluster, replica(p, decisions), found) // the first use of a label key indexes it
-				runtime.GC()
-				start := time.Now()
-				for i := range decisions {
-					preemptAndBind(b, cluster, replica(p, i), found)
-				}
-				ours += time.Since(start) / decisions
+		var theirs time.Duration
+		var found bool
+		for _, terminating := range []float64{0, 0.002, 0.02} {
+			name := "zero"
+			if terminating > 0 {
+				name = fmt.Sprint("advised-", 100*terminating, "%")
 			}
-			ours /= time.Duration(b.N)
-			b.ReportMetric(float64(ours), "ns/op")
-			b.ReportMetric(upstream.Seconds()*1000, "upstream-ms")
-			b.ReportMetric(float64(upstream)/float64(ours), "times-faster")
-		})
+			b.Run(p.Name+"/"+name, func(b *testing.B) {
+				if theirs == 0 { // kube-scheduler's time is the same for all three
+					theirs, found = timeSampled(b, &c, p)
+				}
+				var ours time.Duration
+				for b.Loop() {
+					s := newSeries(b, state, terminating)
+					s.preemptAndBind(replica(p, decisions), found) // the first use of a label key indexes it
+					runtime.GC()
+					start := time.Now()
+					for i := range decisions {
+						s.preemptAndBind(replica(p, i), found)
+					}
+					ours += time.Since(start) / decisions
+				}
+				ours /= time.Duration(b.N)
+				b.ReportMetric(float64(ours), "ns/op")
+				b.ReportMetric(theirs.Seconds()*1000, "upstream-ms")
+				b.ReportMetric(float64(theirs)/float64(ours), "times-faster")
+			})
+		}
+	}
+}
+
+// A series is the library's side. If pods terminate, it has the advised settings, and keeps their number constant.
+type series struct {
+	*testing.B
+	cluster *preemption.Cluster
+	advised bool
+	recent  []*preemption.Pod
+	doomed  []*preemption.Pod // in the order in which they begin to terminate
+}
+
+var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+
+func newSeries(b *testing.B, state preemption.ClusterState, terminating float64) *series {
+	cluster, err := preemption.NewCluster(state)
+	check(b, err)
+	s := &series{B: b, cluster: cluster, advised: terminating > 0, doomed: slices.Clone(state.Pods)}
+	rand.New(rand.NewPCG(seed, 3)).Shuffle(len(s.doomed), func(i, j int) { s.doomed[i], s.doomed[j] = s.doomed[j], s.doomed[i] })
+	s.terminate(int(terminating * float64(len(state.Pods))))
+	return s
+}
+
+func (s *series) terminate(count int) {
+	for ; count > 0; s.doomed = s.doomed[1:] {
+		if p := *s.doomed[0]; p.NodeName != "" && s.cluster.Pod(p.Namespace, p.Name) != nil {
+			p.Termination, p.TerminatesAt = preemption.TerminatingOther, noon.Add(time.Duration(len(s.doomed)%30)*time.Second)
+			check(s, s.cluster.UpdatePod(&p))
+			count--
+		}
+	}
+}
+
+func (s *series) evaluator() *preemption.Evaluator {
+	if !s.advised {
+		return new(preemption.Evaluator)
+	}
+	notDenied := func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool { return true }
+	return &preemption.Evaluator{
+		SpareLastReplicas: true, CountNominees: true, RecentVictims: s.recent, Budgets: preemption.BudgetsRespected,
+		Eligible: preemption.EligibleIfAll(preemption.SpareStuck(noon, 2*time.Minute), notDenied),
+		WaitFor:  preemption.EndingWithin(noon, time.Minute),
 	}
 }
 
@@ -56,23 +113,26 @@ func replica(p golden.Pod, i int) *golden.Pod {
 	return &p
 }
 
-func preemptAndBind(b *testing.B, cluster *preemption.Cluster, p *golden.Pod, upstreamFindsNode bool) {
+func (s *series) preemptAndBind(p *golden.Pod, upstreamFindsNode bool) {
 	pod, err := replay.Pod(p)
-	check(b, err)
-	check(b, cluster.AddPod(pod))
-	r, err := new(preemption.Evaluator).Preempt(b.Context(), cluster, pod)
-	check(b, err)
-	if (r.Outcome == preemption.OutcomePreempt) != upstreamFindsNode {
-		b.Fatalf("%s has the outcome %v, but upstream finds a node: %v", pod, r.Outcome, upstreamFindsNode)
+	check(s, err)
+	check(s, s.cluster.AddPod(pod))
+	r, err := s.evaluator().Preempt(s.Context(), s.cluster, pod)
+	check(s, err)
+	usesOldRoom := s.advised && r.Node != nil && len(r.Delete) == 0 // upstream's cluster has no terminating pods
+	if !usesOldRoom && (r.Outcome == preemption.OutcomePreempt) != upstreamFindsNode {
+		s.Fatalf("%s has the outcome %v, but upstream finds a node: %v", pod, r.Outcome, upstreamFindsNode)
 	}
-	check(b, cluster.Commit(r))
-	for _, victim := range r.Delete {
-		check(b, cluster.RemovePod(victim.Namespace, victim.Name))
+	check(s, s.cluster.Commit(r))
+	for _, victim := range slices.Concat(r.Delete, r.Terminating) {
+		check(s, s.cluster.RemovePod(victim.Namespace, victim.Name))
 	}
+	s.recent = append(s.recent, r.Delete...)
+	s.terminate(len(r.Terminating))
 	if r.Node != nil {
 		bound := pod.Clone()
 		bound.NodeName = r.Node.Name
-		check(b, cluster.UpdatePod(bound))
+		check(s, s.cluster.UpdatePod(bound))
 	}
 }
 
