@@ -8,15 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
-	"example.com/preemption/scheduler/internal/statustext"
+	"example.com/preemption/scheduler/internal/gate"
 )
 
 // kube-scheduler's filters ignore lower nominees. So a waiter would take the room that comes free for a lower pod, which
 // would then wait for the waiter's room, and lose that to the next waiter. PostFilter comes too late to prevent this. So
 // PreEnqueue keeps a waiter out of the scheduling queue while such room is free and its own wait is still good.
 
-// gate has a private name, so that embedding it adds nothing to the Decider's API.
-type gate = statustext.Gate
+// queueGate has a private name, so that embedding it adds nothing to the Decider's API.
+type queueGate = gate.Gate
 
 // keepsWaiting answers PreEnqueue. The queue may never ask again, so the answer is noted for reopen.
 func (d *Decider) keepsWaiting(pod *v1.Pod) bool {
