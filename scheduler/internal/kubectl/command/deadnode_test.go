@@ -60,7 +60,10 @@ func TestNoPodStartsOnAnUnreachableNode(t *testing.T) {
 		{"a new DaemonSet", dead, agent(1), "simulate", 1, "2 pods started.*" + cannotStart},
 		{"a rollout", surging, web(2), "simulate", 1, cannotStart},
 	})
-	runSilentCases(t, []commandCase{{"no strategy helps", surging, web(2), "simulate", 1, "Recreate"}})
+	runSilentCases(t, []commandCase{
+		{"no strategy helps", surging, web(2), "simulate", 1, "Recreate"},
+		{"no grace period ends there", dead + occupant + large, "", "explain web-1", 1, "stays busy"},
+	})
 }
 
 // The new template is so large that it evicts the batch pod from a1, if the rollout gets there.

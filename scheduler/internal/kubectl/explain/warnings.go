@@ -19,7 +19,7 @@ func warnings(s *situation.Situation, r *Report) []string {
 	e, x := &r.Explanation, r.Examination
 	list := warningsOnVictims(s, e.Victims)
 	warn := func(format string, args ...any) { list = append(list, s.Phrase(format, args...)) }
-	if e.LongestGracePeriodSeconds > 0 && e.State != explanation.StateFitsOnceGone {
+	if e.LongestGracePeriodSeconds > 0 && e.State != explanation.StateFitsOnceGone && !s.IsUnreachable(e.Node) {
 		warn("the node stays busy for up to %s, the longest grace period of its victims",
 			duration.HumanDuration(time.Duration(e.LongestGracePeriodSeconds)*time.Second))
 	}
