@@ -32,8 +32,9 @@ func main() {
 }
 
 func pod(app string, number int, priority int32) *preemption.Pod {
+	name := fmt.Sprint(app, "-", number)
 	return &preemption.Pod{
-		Namespace: "shop", Name: fmt.Sprint(app, "-", number), Priority: priority, GracePeriod: 30 * time.Second,
+		Namespace: "shop", Name: name, UID: name, Priority: priority, GracePeriod: 30 * time.Second,
 		Owner: preemption.Owner{Kind: "ReplicaSet", Name: app}, Requests: preemption.Resources{preemption.CPU: 1000},
 	}
 }

@@ -22,7 +22,8 @@ const (
 	retryAfter = 5 * time.Second
 )
 
-// errDenied is for evict to wrap if the refusal is about that pod, as by an admission webhook. A timeout is no denial.
+// errDenied is for evict to wrap if that pod will keep being refused, as by an admission webhook. Any other failure is
+// retried without end, so a timeout or a PDB's status 429 is no denial.
 var errDenied = errors.New("the eviction is denied")
 
 // api has your clock, and your requests to the API server. The requests must not change the scheduler's cluster.
@@ -33,7 +34,8 @@ type api struct {
 }
 
 // A scheduler places pods, and evicts for those that fit nowhere. Between its passes, tell the cluster of all changes to
-// nodes, pods and PDBs. Give each pod its Owner and GracePeriod, and a deleted one its Termination and TerminatesAt.
+// nodes, pods and PDBs, but skip a pod's update that is older than your own binding or eviction. Give each pod its UID,
+// Owner and GracePeriod, and a bound pod that is being deleted its Termination and TerminatesAt.
 type scheduler struct {
 	api
 	cluster *preemption.Cluster
@@ -51,7 +53,8 @@ func newScheduler(cluster *preemption.Cluster, calls api) *scheduler {
 	return &scheduler{api: calls, cluster: cluster, denied: make(map[string]time.Time)}
 }
 
-// submit queues a pending pod, which you have added to the cluster. To withdraw the pod, remove it from the cluster.
+// submit queues a pending pod that the cluster has, whether it is new or was there at the start. If the pod is deleted,
+// remove it from the cluster at once, because that ends its nomination.
 func (s *scheduler) submit(pod *preemption.Pod) {
 	s.queue = append(s.queue, arrival{pod, s.now()})
 }
@@ -119,7 +122,8 @@ func (s *scheduler) notDenied(_ *preemption.Pod, v *preemption.Victim, _ *preemp
 // start binds a pod. Once that has succeeded, the pod takes its room in the cluster.
 func (s *scheduler) start(ctx context.Context, pod *preemption.Pod, node string) error {
 	if err := s.bind(ctx, pod, node); err != nil {
-		return fmt.Errorf("binding %s: %w", pod, err)
+		// The nomination holds the room. A lower pod would otherwise take it, and be evicted in the next pass.
+		return errors.Join(fmt.Errorf("binding %s: %w", pod, err), s.cluster.Nominate(pod, node))
 	}
 	bound := pod.Clone()
 	bound.NodeName, bound.Start = node, s.now()

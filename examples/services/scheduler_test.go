@@ -83,6 +83,23 @@ func TestAFailedBindingIsTriedAgain(t *testing.T) {
 	want(t, "victims", site.Victims, 1)
 }
 
+func TestAFailedBindingKeepsItsRoomFromALowerPod(t *testing.T) {
+	done := pod("done", 0, 10)
+	site, s := quietSite(t, done)
+	site.Remove(done)
+	s.bind = func(_ context.Context, p *preemption.Pod, node string) error {
+		if p.Name == "web-0" && site.Now == 0 {
+			return context.DeadlineExceeded
+		}
+		return site.Bind(p, node)
+	}
+	site.Submit(pod("batch", 0, 10))
+	web := site.Submit(pod("web", 0, 1000))
+	site.Play(100)
+	want(t, "the start", web.Started, 5)
+	want(t, "victims", site.Victims, 0)
+}
+
 // The pod needs all three pods of a node, and the second eviction fails.
 func TestOnlyAnEvictionThatSucceedsChargesAPDB(t *testing.T) {
 	pdb := &preemption.PodDisruptionBudget{Namespace: "shop", Name: "all", Selector: &preemption.Selector{}, Allowed: 5}
