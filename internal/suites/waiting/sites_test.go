@@ -12,11 +12,14 @@ import (
 // These tests play whole invented clusters, once with the advised settings and once without WaitFor and CountNominees.
 // The site itself fails a test if a victim is illegal, a node is overcommitted, or the nominations do not come to rest.
 
+// protecting adds the settings that both schedulers have.
+func protecting(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+	e.SpareLastReplicas, e.Eligible = true, preemption.SpareStuck(now, 2*time.Minute)
+}
+
 // play returns the sum of the scores of so many sites. RAPID_SEED chooses which.
 func play(t *testing.T, sites int, traits cycles.Traits, faults cycles.Faults, settings cycles.Settings) (sum cycles.Score) {
-	settings.Adjust = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
-		e.SpareLastReplicas, e.Eligible = true, preemption.SpareStuck(now, 2*time.Minute)
-	}
+	settings.Adjust = protecting
 	for _, seed := range cycles.Seeds(sites) {
 		settings.Planner = planners[seed/2%2]
 		s := cycles.Draw(t, seed, traits, faults, settings)
@@ -44,8 +47,12 @@ func TestRolloutsAtThreePriorities(t *testing.T) {
 			without := play(t, tt.sites, tt.traits, cycles.Faults{}, cycles.Settings{})
 			with := play(t, tt.sites, tt.traits, cycles.Faults{}, advised)
 			t.Logf("%d clusters\nwithout the settings: %v\nwith them:            %v", tt.sites, without, with)
-			// With any settings, each new higher pod can take a part of the room that a gang has cleared.
-			if promised := !tt.traits.Gangs || !tt.traits.Stream; promised && with.LongestWait > 180 {
+			// The manual promises less here: each new higher pod can take a part of the room that a gang has cleared.
+			if tt.traits.Gangs && tt.traits.Stream {
+				same(t, with.Victims < without.Victims, true)
+				return
+			}
+			if with.LongestWait > 180 {
 				t.Errorf("a pod waits for %d s; want at most three minutes", with.LongestWait)
 			}
 			if 4*with.Victims >= without.Victims {
@@ -53,6 +60,15 @@ func TestRolloutsAtThreePriorities(t *testing.T) {
 			}
 		})
 	}
+}
+
+// At this site a member steps aside on a node where it had counted on a higher pod. It must not come straight back.
+func TestAMemberThatHasSteppedAsideStaysAside(t *testing.T) {
+	settings := advised
+	settings.Planner, settings.Adjust = preemption.BestPlacement{}, protecting
+	s := cycles.Draw(t, 20270101000575, cycles.Traits{Stream: true, Gangs: true}, cycles.Faults{}, settings)
+	s.Play(3 * cycles.Busy)
+	same(t, s.Pending(), 0)
 }
 
 // Here some pods may never start with either scheduler, because their nodes are refused, or taken by hanging pods.
