@@ -148,13 +148,17 @@ func (v *revision) examine(ctx context.Context, c *Cluster, standing *Examinatio
 }
 
 // protectsAsMuch reports whether a substitute violates no more PDBs than the first choice, and evicts no higher
-// priority. The reported violations can differ from the real ones, and a group's priority from that of its pods,
-// so both are compared.
+// priority. The reported violations can differ from the real ones, so both are compared.
 func (c *Cluster) protectsAsMuch(substitute, first *Candidate) bool {
 	is, was := withoutTerminating(substitute.Victims), withoutTerminating(first.Victims)
+	return substitute.Violations <= first.Violations && c.violationsBy(is) <= c.violationsBy(was) && !reachesHigher(is, was)
+}
+
+// reachesHigher reports whether some victims include a higher priority than the others do. A group's priority can differ
+// from that of its pods, so both are compared.
+func reachesHigher(victims, others []*Victim) bool {
 	outranksAll := func(v *Victim) bool {
-		return !slices.ContainsFunc(was, func(other *Victim) bool { return other.Priority >= v.Priority })
+		return !slices.ContainsFunc(others, func(other *Victim) bool { return other.Priority >= v.Priority })
 	}
-	return substitute.Violations <= first.Violations && c.violationsBy(is) <= c.violationsBy(was) &&
-		highestPriority(podsIn(is)) <= highestPriority(podsIn(was)) && !slices.ContainsFunc(is, outranksAll)
+	return highestPriority(podsIn(victims)) > highestPriority(podsIn(others)) || slices.ContainsFunc(victims, outranksAll)
 }

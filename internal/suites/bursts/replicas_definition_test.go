@@ -94,6 +94,9 @@ type plan struct {
 	explanation string
 }
 
+// pods includes the victims that are terminating already.
+func (p plan) pods() []*preemption.Pod { return (&preemption.Candidate{Victims: p.victims}).Pods() }
+
 func (d lastReplicas) realViolations(p plan) int {
 	return d.state.Release.CountViolations(fixture.Running(p.victims), d.state.DisruptionBudgets)
 }
@@ -172,7 +175,7 @@ func (d lastReplicas) judgePrice(e preemption.Evaluator, spared int32, first, st
 	switch {
 	case next.violations > first.violations || d.realViolations(next) > d.realViolations(first):
 		return "it violates more PDBs"
-	case top(next.deleted) > top(first.deleted):
+	case top(next.deleted) > top(first.deleted), top(next.pods()) > top(first.pods()):
 		return "it evicts a higher priority"
 	case len(next.deleted) > 2*len(first.deleted), byCost && costOf(next.deleted) > 2*costOf(first.deleted),
 		spared < 0 && len(where(next.deleted, higher)) > len(where(standing.deleted, higher)):
