@@ -2,6 +2,8 @@ package simulate
 
 import (
 	"fmt"
+	"iter"
+	"math"
 	"slices"
 
 	"example.com/preemption"
@@ -15,13 +17,36 @@ func (s *Simulation) choose(e *preemption.Evaluator, l *life, p *preemption.Pod,
 	case first.Name == l.node || l.onlyOn != "":
 		return first, nil
 	case s.world.Hooks.Choose != nil:
-		return s.world.Hooks.Choose(s.cluster, p, e.Fitting(s.ctx, s.cluster, p))
+		return s.world.Hooks.Choose(s.cluster, p, s.choices(e, p, first))
 	case s.world.Placer != nil:
 		return s.ask(p)
 	case e.Pack != "":
 		return first, nil
 	}
-	return s.leastAllocated(e, p)
+	return s.leastAllocated(p, s.choices(e, p, first))
+}
+
+// choices yields the nodes that take a pod. With WaitFor, the decision has avoided the room of lower nominees, and a
+// score must not undo that. So any other node than the decided one has to take the pod beside all its nominees.
+func (s *Simulation) choices(e *preemption.Evaluator, p *preemption.Pod, decided *preemption.Node) iter.Seq2[*preemption.Node, error] {
+	if e.WaitFor == nil {
+		return e.Fitting(s.ctx, s.cluster, p)
+	}
+	lowest, hasRoomForAll := *p, make(map[*preemption.Node]bool)
+	lowest.Priority = math.MinInt32 // no nominee yields to it
+	for n, err := range e.Fitting(s.ctx, s.cluster, &lowest) {
+		hasRoomForAll[n] = err == nil
+	}
+	return func(yield func(*preemption.Node, error) bool) {
+		for n, err := range e.Fitting(s.ctx, s.cluster, p) {
+			if err == nil && n != decided && len(s.cluster.NominatedTo(n.Name)) > 0 && !hasRoomForAll[n] {
+				continue
+			}
+			if !yield(n, err) {
+				return
+			}
+		}
+	}
 }
 
 // hasOwnRules reports whether a cluster follows the library's rules for nominees, not kube-scheduler's.
@@ -62,11 +87,11 @@ func (s *Simulation) ask(p *preemption.Pod) (*preemption.Node, error) {
 
 // leastAllocated is [preemption.LeastAllocated] for one pod, with what is used of
 // each node kept from pod to pod.
-func (s *Simulation) leastAllocated(e *preemption.Evaluator, p *preemption.Pod) (*preemption.Node, error) {
+func (s *Simulation) leastAllocated(p *preemption.Pod, nodes iter.Seq2[*preemption.Node, error]) (*preemption.Node, error) {
 	var best *preemption.Node
 	most := -1.0
 	cpu, memory := p.Requests[preemption.CPU], p.Requests[preemption.Memory]
-	for n, err := range e.Fitting(s.ctx, s.cluster, p) {
+	for n, err := range nodes {
 		if err != nil {
 			return nil, err
 		}
