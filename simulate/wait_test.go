@@ -197,3 +197,48 @@ func TestAllWaitsOfAPodHaveOneLimit(t *testing.T) {
 		}
 	}
 }
+
+// runWithWaits runs a world on nodes of these sizes. It returns each pod's report.
+func runWithWaits(t *testing.T, w simulate.World, cpus []int64, pods ...*preemption.Pod) map[string]simulate.PodReport {
+	state := preemption.ClusterState{Pods: pods}
+	for i, size := range cpus {
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{preemption.CPU: size, preemption.PodCount: 9}})
+	}
+	w.Cluster, w.SkipBackOff = fixture.NewCluster(t, state), true
+	w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+		e.WaitFor = preemption.EndingWithin(now, time.Minute)
+	}
+	r, err := simulate.Run(t.Context(), w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	reports := make(map[string]simulate.PodReport)
+	for _, p := range r.Pods {
+		reports[p.Pod.Name] = p
+	}
+	return reports
+}
+
+// The emptier node n0 scores better. But api needs all of it, and has evicted batch there.
+func TestAScoreSendsNoPodIntoALowerNomineesRoom(t *testing.T) {
+	w := simulate.World{Arrivals: []simulate.Arrival{{Pod: sized("api", "", 100, 8)}, {At: time.Second, Pod: sized("web", "", 200, 1)}}}
+	pods := runWithWaits(t, w, []int64{8, 1}, sized("batch", "n0", 1, 1))
+	if pods["web"].First != time.Second || pods["api"].First != 30*time.Second {
+		t.Errorf("web starts after %v and api after %v; want 1s and 30s", pods["web"].First, pods["api"].First)
+	}
+}
+
+// A critical pod takes the first room that api waits for. When the second comes, api is past its limit and has no victims.
+func TestAPodWithoutVictimsKeepsItsTurnAfterItsLimit(t *testing.T) {
+	const s = time.Second
+	w := simulate.World{
+		Deletions: []simulate.Deletion{{Name: "first"}, {At: 50 * s, Name: "second"}},
+		Arrivals: []simulate.Arrival{
+			{Pod: sized("api", "", 100, 1)}, {At: 30 * s, Pod: sized("dns", "", 2_000_000_000, 1)}, {At: 75 * s, Pod: sized("younger", "", 100, 1)},
+		},
+	}
+	pods := runWithWaits(t, w, []int64{1, 1}, sized("first", "n0", 100, 1), sized("second", "n1", 100, 1))
+	if pods["api"].First != 80*s {
+		t.Errorf("api starts after %v; want 1m20s", pods["api"].First)
+	}
+}
