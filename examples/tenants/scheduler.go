@@ -103,6 +103,9 @@ func (s *scheduler) schedule(ctx context.Context, j *job) (acted bool, err error
 	case preemption.OutcomeFits:
 		return true, s.bind(j, d.assignments)
 	case preemption.OutcomePreempt:
+		if j.firstWait.IsZero() {
+			j.firstWait = s.now
+		}
 		return true, s.evict(d.victims)
 	case preemption.OutcomeUnhelpful:
 		return s.moveFor(ctx, j)
@@ -121,6 +124,9 @@ type decision struct {
 func (s *scheduler) decide(ctx context.Context, j *job) (decision, error) {
 	s.decisions++
 	e := s.evaluator(s.now)
+	if !j.firstWait.IsZero() && s.now.Sub(j.firstWait) > waitLimit {
+		e.Eligible = preemption.EligibleIfAll(preemption.SpareStuck(s.now, stuckAfter), notDeletedByOthers)
+	}
 	if j.isGang() {
 		r, err := e.PreemptGroup(ctx, s.cluster, j.gang(), nil)
 		if err != nil {

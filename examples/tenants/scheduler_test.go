@@ -184,3 +184,19 @@ func TestGangsGetAllTheirGPUs(t *testing.T) {
 		}
 	}
 }
+
+// The owner of old has deleted it, with an hour of grace.
+func TestAJobEvictsAfterItsLimit(t *testing.T) {
+	s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 16})
+	s.runs("borrower", "web", 8, 0, 0)
+	s.runs("old", "ads", 8, 1, 0)
+	old := s.cluster.Pod("ads", "old").Clone()
+	old.Termination, old.TerminatesAt = preemption.TerminatingOther, s.now.Add(time.Hour)
+	check(t, s.cluster.UpdatePod(old))
+	pending := []*job{s.submit("new", "ads", 0, 8, time.Hour)}
+	s.expect(pending, nil, nil)
+	s.now = s.now.Add(waitLimit)
+	s.expect(pending, nil, nil)
+	s.now = s.now.Add(time.Second)
+	s.expect(pending, nil, []string{"borrower"})
+}
