@@ -83,7 +83,7 @@ func ExampleSampling_tiesOnly() {
 
 // A rollout has deleted one old pod of web, and has created two new ones. The first waits for that room. Only the second
 // evicts.
-func ExampleEndingWithin() {
+func ExampleEndingWithinLimit() {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	size, oneCPU := preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 110}, preemption.Resources{preemption.CPU: 1000}
 	cluster, err := preemption.NewCluster(preemption.ClusterState{
@@ -101,8 +101,9 @@ func ExampleEndingWithin() {
 	}
 
 	var evaluator preemption.Evaluator
+	arrived := now // remember this for each pending pod
 	for _, name := range []string{"web-1", "web-2"} {
-		evaluator.WaitFor = preemption.EndingWithin(now, time.Minute)
+		evaluator.WaitFor = preemption.EndingWithinLimit(now, time.Minute, arrived)
 		r, err := evaluator.Preempt(context.Background(), cluster, &preemption.Pod{Namespace: "shop", Name: name, Priority: 1000, Requests: oneCPU})
 		if err != nil {
 			log.Fatal(err)
