@@ -39,9 +39,11 @@ type Workload struct {
 
 // A Member is a pod of a workload.
 type Member struct {
-	Name     string
-	Node     string // that a DaemonSet's pod is for
-	Outdated bool   // made from an earlier template
+	Name string
+	// Node is the node that a DaemonSet's pod is for. The pod is deleted if that is not among the Slots.
+	// Leave it empty for a pod that may stay but is never replaced, as under a new NoSchedule taint.
+	Node     string
+	Outdated bool // made from an earlier template
 }
 
 // An Update says how outdated pods are replaced. The zero value replaces one at a time.
