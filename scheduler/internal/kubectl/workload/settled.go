@@ -25,6 +25,7 @@ func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
 	}
 	for _, a := range p.Applied {
 		var current []*v1.Pod
+		wanted := a.Replicas
 		like := bound(a.Sample, "")
 		if a.Job.Finishes && a.of.Kind != "CronJob" {
 			like.Status.Phase = v1.PodSucceeded
@@ -34,6 +35,9 @@ func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
 			replaced = append(replaced, object)
 			if !m.Outdated && object.DeletionTimestamp == nil {
 				current = append(current, object)
+				if OnlyKept(a.Workload, m) {
+					wanted++
+				}
 			}
 		}
 		if a.of.Deleted {
@@ -43,7 +47,6 @@ func (p *Plan) Settled() (pods, replaced []*v1.Pod) {
 			// A new ReplicaSet's name must not make a known finding look new.
 			like.OwnerReferences = slices.Concat(current, replaced[len(replaced)-1:])[0].OwnerReferences
 		}
-		wanted := a.Replicas
 		if a.Owner.Kind == "DaemonSet" {
 			wanted = cmp.Or(wanted, max(len(a.Members), 1)) // the input may lack its nodes
 		}
