@@ -34,3 +34,20 @@ func TestKubeletUnderPressureIsAWarning(t *testing.T) {
 		{"requests protect from memory pressure", under("memory"), pinned("requests: {cpu: 1}"), "simulate", 0, "pressure"},
 	})
 }
+
+func TestPressureOnTheNodeOfABoundPod(t *testing.T) {
+	disk, bound := busyNodes+troubledNode("True", "disk-pressure"), agentOn("c1", "phase: Pending")
+	const warning = "under disk pressure"
+	runCases(t, []commandCase{
+		{"its workload", disk + bound, "", "explain ds/agent", 0, warning},
+		{"queue", disk + bound, "", "explain --all-pending", 0, warning},
+		{"simulate", disk + bound, "", "simulate", 0, warning},
+		{"the pod itself", disk + bound, "", "explain agent-c1", 2, warning},
+	})
+	runSilentCases(t, []commandCase{
+		{"it was admitted before", disk + agentOn("c1", `phase: Pending, startTime: "2026-01-01T11:59:00Z"`), "", "simulate", 0, warning},
+		{"it is deleted", disk + marked(withStatus(podDoc("web-1", "Deployment", "c1", 100, 1, ""), "phase: Pending"), inTwenty), "", "simulate", 0, warning},
+		{"another node", disk + agentOn("a1", "phase: Pending"), "", "simulate", 0, warning},
+		{"another workload", disk + bound, "", "explain sts/db", 0, warning},
+	})
+}

@@ -46,8 +46,17 @@ var metadataKept = &keep{
 var (
 	containersKept = dropping("env", "envFrom", "args", "command", "imagePullPolicy", "lifecycle",
 		"livenessProbe", "readinessProbe", "startupProbe", "terminationMessagePath", "terminationMessagePolicy")
-	// Resizes under way are told by the statuses of containers.
-	statusesKept = dropping("containerID", "imageID", "lastState", "state", "volumeMounts")
+	// The statuses of containers tell of resizes under way, and of failures to start.
+	statusesKept = &keep{
+		drop: dropping("containerID", "imageID", "lastState", "volumeMounts").drop,
+		below: map[string]*keep{"state": {
+			drop: map[string]bool{"running": true},
+			below: map[string]*keep{
+				"waiting":    dropping("message"),
+				"terminated": dropping("containerID", "message", "startedAt", "finishedAt"),
+			},
+		}},
+	}
 )
 
 // podSpecKept, also of the template of a workload.

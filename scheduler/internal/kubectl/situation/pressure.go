@@ -20,6 +20,14 @@ func (s *Situation) NotePressure(p *preemption.Pod, n *preemption.Node) {
 	}
 }
 
+// AwaitedKubelet returns the node of a pod of the input whose kubelet has yet to admit it, or nil.
+func (s *Situation) AwaitedKubelet(p *preemption.Pod) *preemption.Node {
+	if !awaitsStart(p) || kube.PodOf(p).Status.StartTime != nil {
+		return nil
+	}
+	return s.Cluster.Node(p.NodeName)
+}
+
 // RejectingPressure names the pressure under which a node's kubelet does not admit a pod, or is "". A toleration helps
 // only against memory pressure.
 func RejectingPressure(p *preemption.Pod, n *preemption.Node) string {
