@@ -18,6 +18,7 @@ func TestSavedAnswers(t *testing.T) {
 	tests := map[string]func(*testing.T){
 		"audit":            reopen[explanation.Audit],
 		"can-evict":        reopen[explanation.EvictionRisk],
+		"cannot-start":     reopen[explanation.Explanation],
 		"capacity":         reopen[explanation.Capacity],
 		"drain-stuck":      reopen[explanation.Simulation],
 		"example":          reopen[explanation.Explanation],
