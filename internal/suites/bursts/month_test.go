@@ -33,9 +33,9 @@ var methods = []method{
 	{name: "both", remembers: true, sparesLast: true},
 }
 
-// BenchmarkMonth replays a month of real inference services five times, and adds up the harm. DLRM_TRACE names
-// cluster-trace-gpu-v2025/disaggregated_DLRM_trace.csv of https://github.com/alibaba/clusterdata.
-func BenchmarkMonth(b *testing.B) {
+// readMonth reads the file that DLRM_TRACE names, which is cluster-trace-gpu-v2025/disaggregated_DLRM_trace.csv of
+// https://github.com/alibaba/clusterdata.
+func readMonth(b *testing.B, p pool) period {
 	path := os.Getenv("DLRM_TRACE")
 	if path == "" {
 		b.Skip("set DLRM_TRACE to the absolute path of disaggregated_DLRM_trace.csv")
@@ -44,12 +44,17 @@ func BenchmarkMonth(b *testing.B) {
 	if err != nil {
 		b.Fatalf("%v: set DLRM_TRACE to an absolute path", err)
 	}
+	instances, err := p.read(text)
+	if err != nil {
+		b.Fatalf("%s: %v", path, err)
+	}
+	return period{instances, p.nodeSize, 31 * 24}
+}
+
+// BenchmarkMonth replays a month of real inference services five times, and adds up the harm.
+func BenchmarkMonth(b *testing.B) {
 	for _, p := range pools {
-		instances, err := p.read(text)
-		if err != nil {
-			b.Fatalf("%s: %v", path, err)
-		}
-		month := period{instances, p.nodeSize, 31 * 24}
+		month := readMonth(b, p)
 		for _, m := range methods {
 			b.Run(p.name+"/"+m.name, func(b *testing.B) {
 				var sum damage
