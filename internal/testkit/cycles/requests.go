@@ -16,6 +16,7 @@ type Faults struct {
 	Hanging         float64 // the share of deleted pods that never end
 	FailedEvictions float64
 	FailedBindings  float64
+	Unmarked        float64 // the share of victims that are reported as merely deleted, as after the Eviction API
 	RefusedNodes    float64 // the share of nodes that an extender refuses for each service
 	// EvictionsDownUntil is the second up to which all evictions fail.
 	EvictionsDownUntil int
@@ -116,7 +117,11 @@ func (s *Site) Evict(p *preemption.Pod) error {
 	}
 	s.Victims++
 	s.progress++
-	s.delete(p, preemption.TerminatingByPreemption)
+	why := preemption.TerminatingByPreemption
+	if s.luck("mark", p.Name) < s.Unmarked {
+		why = preemption.TerminatingOther
+	}
+	s.delete(p, why)
 	return nil
 }
 
