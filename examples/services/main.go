@@ -1,5 +1,8 @@
-// Services is a whole scheduler for services on a Cluster. Copy scheduler.go, which survives failed requests and pods that
-// hang. This file stands in for the API server, and plays a short story.
+// Services is a whole scheduler for services on a platform without Kubernetes. For Kubernetes, copy
+// kube/examples/scheduler instead.
+//
+// Copy scheduler.go, queue.go and evictions.go, which survive failed requests and pods that hang. The comment on the type
+// scheduler lists what is left to you. This file stands in for your platform, and plays a short story.
 package main
 
 import (
@@ -15,6 +18,7 @@ import (
 
 func main() {
 	s := newStory()
+	s.scheduler.patience = time.Minute // waiting is off without this
 	fmt.Println("The service web rolls out. Its new pod waits for the room of the old one, and evicts nobody.")
 	s.delete("web-1")
 	s.create(pod("web", 2, 1000))
@@ -49,7 +53,7 @@ type story struct {
 }
 
 func newStory() *story {
-	var state preemption.ClusterState
+	state := preemption.ClusterState{Release: preemption.Release137} // so that an upgrade of the library changes no rule
 	for i, p := range []*preemption.Pod{pod("web", 1, 1000), pod("batch", 1, 10), pod("batch", 2, 10), pod("batch", 3, 10), pod("batch", 4, 10)} {
 		p.NodeName = fmt.Sprint("node-", i)
 		node := &preemption.Node{Name: p.NodeName, Allocatable: preemption.Resources{preemption.CPU: 1000, preemption.PodCount: 110}}

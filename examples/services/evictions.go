@@ -1,0 +1,141 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"example.com/preemption"
+)
+
+const (
+	deniedFor  = 10 * time.Minute // a denied pod is no victim for this long
+	recentFor  = time.Hour        // a workload's losses count for this long
+	mostRecent = 10_000           // and only so many of them, because each decision reads them
+)
+
+// errDenied is for evict to wrap if that pod will keep being refused, as by a policy. Any other failure is retried without
+// end, so a timeout is no denial.
+var errDenied = errors.New("the eviction is denied")
+
+// evictions is what the scheduler remembers of its requests.
+type evictions struct {
+	victims []*preemption.Pod    // the oldest first
+	unsent  []*preemption.Pod    // the pods that still have to follow the first one of their atomic group
+	denied  map[string]time.Time // for each denied pod, and for its owner
+}
+
+// evictAll evicts the victims of a decision. It stops at a failure, because the others alone are of no use.
+func (s *scheduler) evictAll(ctx context.Context, result *preemption.Result) error {
+	for _, p := range s.likelyDenialsFirst(result.Delete) {
+		if !isRunning(s.latest(p)) { // it has been recorded with its group
+			continue
+		}
+		if err := s.request(ctx, p); err != nil {
+			return fmt.Errorf("evicting %s for %s: %w", p, result.Preemptor, err)
+		}
+		i := slices.IndexFunc(result.Victims, func(v *preemption.Victim) bool { return slices.Contains(v.Pods, p) })
+		if err := s.record(result.Victims[i], p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// likelyDenialsFirst orders the requests so that a denial comes before anybody is evicted in vain. Pods whose owner has
+// been denied come first, and those whose owner has lost a pod come last. Otherwise the least important pod goes first.
+func (m *evictions) likelyDenialsFirst(pods []*preemption.Pod) []*preemption.Pod {
+	var likely, unknown, unlikely []*preemption.Pod
+	for _, p := range slices.Backward(pods) {
+		switch {
+		case !m.denied[ownerKey(p)].IsZero():
+			likely = append(likely, p)
+		case slices.ContainsFunc(m.victims, func(victim *preemption.Pod) bool { return sameOwner(victim, p) }):
+			unlikely = append(unlikely, p)
+		default:
+			unknown = append(unknown, p)
+		}
+	}
+	return slices.Concat(likely, unknown, unlikely)
+}
+
+func (s *scheduler) request(ctx context.Context, p *preemption.Pod) error {
+	err := s.evict(ctx, p)
+	if errors.Is(err, errDenied) {
+		s.denied[p.String()], s.denied[ownerKey(p)] = s.now(), s.now()
+	}
+	return err
+}
+
+// record commits a victim, which charges its PDBs. An atomic group is lost with its first pod, so all of it is committed.
+func (s *scheduler) record(v *preemption.Victim, evicted *preemption.Pod) error {
+	err := s.cluster.Commit(&preemption.Result{Victims: []*preemption.Victim{v}})
+	for _, p := range v.Pods {
+		if !isRunning(p) {
+			continue
+		}
+		if p != evicted {
+			s.unsent = append(s.unsent, p)
+		}
+		dated := p.Clone() // Commit knows no time, and without one nobody would notice that the victim hangs
+		dated.Termination, dated.TerminatesAt = preemption.TerminatingByPreemption, s.now().Add(p.GracePeriod)
+		s.victims = append(s.victims, dated)
+		err = errors.Join(err, s.cluster.UpdatePod(dated))
+	}
+	return err
+}
+
+// finishGroups sends the requests for the rest of each atomic group, even if nobody needs that room any more.
+func (s *scheduler) finishGroups(ctx context.Context) (failures error) {
+	var left []*preemption.Pod
+	for _, p := range s.unsent {
+		switch {
+		case s.latest(p) == nil: // it is gone
+		case s.isDenied(p):
+			left = append(left, p)
+		default:
+			if err := s.request(ctx, p); err != nil {
+				left = append(left, p)
+				failures = errors.Join(failures, fmt.Errorf("evicting %s with its group: %w", p, err))
+			}
+		}
+	}
+	s.unsent = left
+	return failures
+}
+
+// markVictims marks a victim as preempted again if an update has left that out. Its preemptor would otherwise stop waiting
+// for it, and evict another pod.
+func (s *scheduler) markVictims() (err error) {
+	for _, victim := range s.victims {
+		p := s.latest(victim)
+		if p == nil || p.NodeName != victim.NodeName || p.Termination == preemption.TerminatingByPreemption {
+			continue
+		}
+		marked := p.Clone()
+		marked.Termination = preemption.TerminatingByPreemption
+		if marked.TerminatesAt.IsZero() {
+			marked.TerminatesAt = victim.TerminatesAt
+		}
+		err = errors.Join(err, s.cluster.UpdatePod(marked))
+	}
+	return err
+}
+
+func (m *evictions) notDenied(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+	return len(m.denied) == 0 || !slices.ContainsFunc(v.Pods, m.isDenied)
+}
+
+func (m *evictions) isDenied(p *preemption.Pod) bool { return !m.denied[p.String()].IsZero() }
+
+func ownerKey(p *preemption.Pod) string { return p.Namespace + "/" + p.Owner.Kind + "/" + p.Owner.Name }
+
+// forget drops old victims and denials.
+func (m *evictions) forget(now time.Time) {
+	m.victims = m.victims[max(len(m.victims)-mostRecent, 0):]
+	m.victims = slices.DeleteFunc(m.victims, func(p *preemption.Pod) bool { return now.Sub(p.TerminatesAt) > recentFor })
+	maps.DeleteFunc(m.denied, func(_ string, at time.Time) bool { return now.Sub(at) > deniedFor })
+}
