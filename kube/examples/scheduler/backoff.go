@@ -70,8 +70,7 @@ func (s *scheduler) keepsItsNode(c *preemption.Cluster, pod *preemption.Pod) boo
 	if h == nil {
 		return true
 	}
-	isPod := func(p *preemption.Pod) bool { return p.UID == pod.UID }
-	h.lostNode = h.lostNode || !slices.ContainsFunc(c.NominatedTo(h.node), isPod)
+	h.lostNode = h.lostNode || !nominatedTo(c, h.node, pod)
 	return !h.lostNode
 }
 

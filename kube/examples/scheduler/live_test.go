@@ -198,3 +198,27 @@ func TestPodThatFitsClearsTheNominationWhoseQuotaItNeeds(t *testing.T) {
 		return w.count("nominee", nominated) == 0
 	})
 }
+
+// addReplica creates a pod of the lowest priority that has a controller.
+func (w world) addReplica(node, service string, i int, cpu string) {
+	p := replica(node, service, fmt.Sprint("-", i), cpu)
+	p.UID, p.Labels = "", map[string]string{"app": service}
+	p.OwnerReferences[0].APIVersion, p.OwnerReferences[0].UID = "apps/v1", types.UID(service)
+	p.Spec.Priority, p.Spec.SchedulerName, p.Spec.Containers[0].Image = nil, "test", "none"
+	w.check(w.api.CoreV1().Pods("default").Create(w.t.Context(), p, metav1.CreateOptions{}))
+}
+
+// kube-scheduler also uses all six nodes.
+func TestSixReplicasGetSixNodes(t *testing.T) {
+	w := newWorld(t, 6)
+	defer w.start()()
+	for i := range 6 {
+		w.addReplica("", "web", i, "500m")
+	}
+	w.await(map[string]int{"web": 6}, nil)
+	for i := range 6 {
+		if n := w.count("web", func(p v1.Pod) bool { return p.Spec.NodeName == fmt.Sprint("n", i) }); n != 1 {
+			t.Errorf("node n%d has %d replicas", i, n)
+		}
+	}
+}
