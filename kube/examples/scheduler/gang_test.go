@@ -18,11 +18,11 @@ import (
 	"example.com/preemption/kube/stable"
 )
 
-// failing makes those of the scheduler's requests fail for which fails returns true.
+// failing makes those of the scheduler's requests fail for which fails returns true. Dry runs succeed.
 func (w world) failing(fails func(*http.Request) bool) {
 	w.config.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
-			if fails(r) {
+			if !isDryRun(r) && fails(r) {
 				return nil, errors.New("injected")
 			}
 			return next.RoundTrip(r)

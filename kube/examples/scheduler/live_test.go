@@ -12,6 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -29,6 +30,7 @@ type world struct {
 	t      *testing.T
 	api    kubernetes.Interface
 	config *rest.Config // the scheduler's
+	plane  *controlplane.Plane
 }
 
 func (w world) check(_ any, err error) {
@@ -46,7 +48,7 @@ func newWorld(t *testing.T, nodes int) world {
 		t.Fatal(err)
 	}
 	config.QPS = -1
-	w := world{t, kubernetes.NewForConfigOrDie(config), config}
+	w := world{t, kubernetes.NewForConfigOrDie(config), config, plane}
 	w.check(w.api.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 9}, metav1.CreateOptions{}))
 	for i := range nodes {
 		w.check(w.api.CoreV1().Nodes().Create(t.Context(), fixture.NodeWith(fmt.Sprint("n", i), "cpu", "4", "pods", "9"), metav1.CreateOptions{}))
@@ -221,4 +223,36 @@ func TestSixReplicasGetSixNodes(t *testing.T) {
 			t.Errorf("node n%d has %d replicas", i, n)
 		}
 	}
+}
+
+const guard = `
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: guard}
+spec:
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods]}]}
+  validations: [{expression: "!request.name.startsWith('guarded')"}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: guard}
+spec: {policyName: guard, validationActions: [Deny]}
+`
+
+// Each of eight nodes has a pod that may not be deleted, and an older one that may. The new pod needs a whole node.
+func TestNobodyIsEvictedBesideADeniedPod(t *testing.T) {
+	w := newWorld(t, 8)
+	for i := range 8 {
+		for age, service := range []string{"guarded", "web"} {
+			w.addReplica(fmt.Sprint("n", i), service, i, "2")
+			w.patch(fmt.Sprint(service, "-", i), fmt.Sprintf(`{"status": {"startTime": "%d-01-01T00:00:00Z"}}`, 2020-age))
+		}
+	}
+	w.plane.Kubectl(t, guard, "create", "-f", "-")
+	controlplane.Await(t, time.Minute, "the policy to take effect", func() bool {
+		return apierrors.IsInvalid(w.api.CoreV1().Pods("default").Delete(t.Context(), "guarded-0", metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}))
+	})
+	w.add("api", 1, true, false)
+	defer w.start()()
+	w.await(map[string]int{"web": 8, "guarded": 8}, map[string]int{"api": 1})
 }

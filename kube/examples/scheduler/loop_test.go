@@ -2,20 +2,15 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"path"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 
 	"example.com/preemption/kube/internal/fixture"
 )
@@ -32,24 +27,17 @@ func (s *scheduler) firstEviction(t *testing.T, deletion func(pod string) int) (
 	start := time.Now()
 	ctx, stop := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer stop()
-	server := roundTripper(func(r *http.Request) (*http.Response, error) {
-		name := path.Base(strings.TrimSuffix(r.URL.Path, "/status"))
-		code, body := http.StatusOK, any(fixture.PodOn("", name, 0))
-		if r.Method == http.MethodDelete {
-			code = deletion(name)
-			body = metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Code: int32(code)}
+	s.serve(func(a action, pod string) int {
+		if a != deletes && a != rehearses {
+			return http.StatusOK
 		}
-		if r.Method == http.MethodDelete && code == http.StatusOK {
-			first, body = eviction{name, time.Since(start)}, struct{}{}
+		code := deletion(pod)
+		if a == deletes && code == http.StatusOK {
+			first = eviction{pod, time.Since(start)}
 			stop()
 		}
-		w := httptest.NewRecorder()
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(code)
-		err := json.NewEncoder(w).Encode(body)
-		return w.Result(), err
+		return code
 	})
-	s.name, s.clientset = v1.DefaultSchedulerName, kubernetes.NewForConfigOrDie(&rest.Config{Transport: server})
 	s.run(ctx)
 	return first
 }
@@ -117,6 +105,59 @@ func TestWaitsEndSeventySecondsAfterThePodsArrival(t *testing.T) {
 			got := s.firstEviction(t, func(string) int { return http.StatusOK })
 			if limit := 70 * time.Second; got.pod != "batch" || got.after < limit || got.after > limit+retry+pause {
 				t.Errorf("labels %v: %+v, want the batch pod after %v", urgent.Labels, got, limit)
+			}
+		})
+	}
+}
+
+// The pod needs a whole node, and web is the first victim on each.
+func TestDeniedVictimCostsNoOther(t *testing.T) {
+	for status, want := range map[int]string{http.StatusForbidden: "", http.StatusInternalServerError: "", http.StatusNotFound: "web-a"} {
+		alone := fixture.PodOn("", "urgent", 9, "cpu", "4")
+		for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
+			synctest.Test(t, func(t *testing.T) {
+				s := offline(t, urgent, fixture.PodOn("a", "web-a", 1, "cpu", "2"), fixture.PodOn("a", "guarded-a", 0, "cpu", "2"),
+					fixture.PodOn("b", "web-b", 2, "cpu", "2"), fixture.PodOn("b", "guarded-b", 0, "cpu", "2"))
+				got := s.firstEviction(t, func(pod string) int {
+					if strings.HasPrefix(pod, "guarded") {
+						return status
+					}
+					return http.StatusOK
+				})
+				if got.pod != want {
+					t.Errorf("status %d, labels %v: %+v, want %q", status, urgent.Labels, got, want)
+				}
+			})
+		}
+	}
+}
+
+// The deletion of the second of three members fails, although its dry run has passed.
+func TestNoGangStaysHalfEvicted(t *testing.T) {
+	for failures, want := range map[int]string{1: "[m0 m1 m2]", 1000: "[m0 m2]"} {
+		synctest.Test(t, func(t *testing.T) {
+			pods := []*v1.Pod{fixture.PodOn("", "urgent", 9, "cpu", "4"), member(fixture.PodOn("a", "m0", 1, "cpu", "4"), 3),
+				member(fixture.PodOn("b", "m1", 1, "cpu", "2"), 3), member(fixture.PodOn("b", "m2", 1, "cpu", "2"), 3)}
+			for _, pod := range pods {
+				pod.Spec.SchedulerName = v1.DefaultSchedulerName
+			}
+			s := offline(t, pods...)
+			var evicted []string
+			s.serve(func(a action, pod string) int {
+				if a == deletes && pod == "m1" && failures > 0 {
+					failures--
+					s.tracker.OnDelete(pods[0]) // nobody needs the room any more
+					return http.StatusGatewayTimeout
+				}
+				if a == deletes {
+					evicted = append(evicted, pod)
+				}
+				return http.StatusOK
+			})
+			s.runFor(t, 2*retry)
+			slices.Sort(evicted)
+			if fmt.Sprint(evicted) != want {
+				t.Errorf("evicted %v, want %s", evicted, want)
 			}
 		})
 	}
