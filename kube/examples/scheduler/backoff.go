@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -72,11 +71,4 @@ func (s *scheduler) keepsItsNode(c *preemption.Cluster, pod *preemption.Pod) boo
 	}
 	h.lostNode = h.lostNode || !nominatedTo(c, h.node, pod)
 	return !h.lostNode
-}
-
-// forgetAllBut drops the histories of the pods that are no longer pending.
-func (s *scheduler) forgetAllBut(pending []*preemption.Pod) {
-	maps.DeleteFunc(s.histories, func(uid string, _ *history) bool {
-		return !slices.ContainsFunc(pending, func(pod *preemption.Pod) bool { return pod.UID == uid })
-	})
 }
