@@ -31,6 +31,8 @@ type world struct {
 	api    kubernetes.Interface
 	config *rest.Config // the scheduler's
 	plane  *controlplane.Plane
+
+	patience time.Duration
 }
 
 func (w world) check(_ any, err error) {
@@ -48,7 +50,7 @@ func newWorld(t *testing.T, nodes int) world {
 		t.Fatal(err)
 	}
 	config.QPS = -1
-	w := world{t, kubernetes.NewForConfigOrDie(config), config, plane}
+	w := world{t: t, api: kubernetes.NewForConfigOrDie(config), config: config, plane: plane}
 	w.check(w.api.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 9}, metav1.CreateOptions{}))
 	for i := range nodes {
 		w.check(w.api.CoreV1().Nodes().Create(t.Context(), fixture.NodeWith(fmt.Sprint("n", i), "cpu", "4", "pods", "9"), metav1.CreateOptions{}))
@@ -99,7 +101,7 @@ func (w world) patch(pod, patch string) {
 // start runs a scheduler until the function that it returns is called.
 func (w world) start(queues ...*preemption.Queue) (stop func()) {
 	ctx, cancel := context.WithCancel(w.t.Context())
-	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(w.config), "test", queues, slog.New(slog.DiscardHandler))
+	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(w.config), options{"test", queues, w.patience}, slog.New(slog.DiscardHandler))
 	w.check(s, err)
 	done := make(chan struct{})
 	go func() {
@@ -255,4 +257,22 @@ func TestNobodyIsEvictedBesideADeniedPod(t *testing.T) {
 	w.add("api", 1, true, false)
 	defer w.start()()
 	w.await(map[string]int{"web": 8, "guarded": 8}, map[string]int{"api": 1})
+}
+
+// An old pod of web terminates on one node, and a batch pod runs on the other.
+func TestRolloutEvictsOnlyWithoutAPatience(t *testing.T) {
+	for patience, want := range map[time.Duration]map[string]int{0: {"web": 1}, time.Minute: {"web": 1, "batch": 1}} {
+		t.Run(patience.String(), func(t *testing.T) {
+			w := newWorld(t, 2)
+			w.patience = patience
+			w.add("batch", 1, false, false)
+			w.add("old", 1, true, false)
+			defer w.start()()
+			w.await(map[string]int{"old": 1, "batch": 1}, nil)
+			w.check(nil, w.api.CoreV1().Pods("default").Delete(t.Context(), "old-0", metav1.DeleteOptions{}))
+			w.add("web", 1, true, false)
+			controlplane.Await(t, time.Minute, "a nomination", func() bool { return w.count("web", nominated) == 1 })
+			w.await(want, nil)
+		})
+	}
 }

@@ -91,7 +91,7 @@ func TestWaitsEndSeventySecondsAfterThePodsArrival(t *testing.T) {
 	alone := fixture.PodOn("", "urgent", 9, "cpu", "4")
 	for _, urgent := range []*v1.Pod{alone, member(alone.DeepCopy(), 1)} {
 		synctest.Test(t, func(t *testing.T) {
-			s := offline(t, fixture.PodOn("a", "batch", 1, "cpu", "4"), oldPod("b", "4"), urgent)
+			s := patient(t, fixture.PodOn("a", "batch", 1, "cpu", "4"), oldPod("b", "4"), urgent)
 			go func() {
 				for {
 					select {

@@ -14,22 +14,24 @@ func nominee(node string, pod *v1.Pod) *v1.Pod {
 }
 
 func TestReplicaGoesToTheNodeWithTheFewest(t *testing.T) {
-	web := func(node, suffix string) *v1.Pod { return replica(node, "web", suffix, "1") }
-	pending, first := web("", ""), web("a", "-1")
-	for _, tc := range []struct {
-		name, want string
-		pods       []*v1.Pod
-	}{
-		{"a replica runs on a", "b", []*v1.Pod{pending, first}},
-		{"two against one", "b", []*v1.Pod{pending, first, web("a", "-2"), web("b", "-3")}},
-		{"another service", "a", []*v1.Pod{pending, replica("a", "mail", "", "1")}},
-		{"the replica terminates", "a", []*v1.Pod{pending, preempted(web("a", "-1"))}},
-		{"b is full", "a", []*v1.Pod{pending, first, fixture.PodOn("b", "batch", 0, "cpu", "4")}},
-		{"it has cleared a", "a", []*v1.Pod{nominee("a", web("", "")), first}},
-		{"a lower pod has cleared b", "a", []*v1.Pod{pending, first, nominee("b", fixture.PodOn("", "lower", 0, "cpu", "4"))}},
-	} {
-		if got := offline(t, tc.pods...).planFor(t, "web").assignments[0].Node.Name; got != tc.want {
-			t.Errorf("%s: node %s, want %s", tc.name, got, tc.want)
+	bothWays(t, func(t *testing.T, o options) {
+		web := func(node, suffix string) *v1.Pod { return replica(node, "web", suffix, "1") }
+		pending, first := web("", ""), web("a", "-1")
+		for _, tc := range []struct {
+			name, want string
+			pods       []*v1.Pod
+		}{
+			{"a replica runs on a", "b", []*v1.Pod{pending, first}},
+			{"two against one", "b", []*v1.Pod{pending, first, web("a", "-2"), web("b", "-3")}},
+			{"another service", "a", []*v1.Pod{pending, replica("a", "mail", "", "1")}},
+			{"the replica terminates", "a", []*v1.Pod{pending, preempted(web("a", "-1"))}},
+			{"b is full", "a", []*v1.Pod{pending, first, fixture.PodOn("b", "batch", 0, "cpu", "4")}},
+			{"it has cleared a", "a", []*v1.Pod{nominee("a", web("", "")), first}},
+			{"a lower pod has cleared b", "a", []*v1.Pod{pending, first, nominee("b", fixture.PodOn("", "lower", 0, "cpu", "4"))}},
+		} {
+			if got := offlineWith(t, o, tc.pods...).planFor(t, "web").assignments[0].Node.Name; got != tc.want {
+				t.Errorf("%s: node %s, want %s", tc.name, got, tc.want)
+			}
 		}
-	}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -70,10 +71,19 @@ func TestPreemptsAndBinds(t *testing.T) {
 	})
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(config), "test", nil, slog.New(slog.DiscardHandler))
+	s, err := newScheduler(ctx, kubernetes.NewForConfigOrDie(config), options{name: "test"}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
+	version, err := admin.Discovery().ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.tracker.Do(func(c *preemption.Cluster) {
+		if !strings.HasPrefix(version.GitVersion, "v"+c.Release().String()) {
+			t.Errorf("it follows %s on a server of %s", c.Release(), version.GitVersion)
+		}
+	})
 	go s.run(ctx)
 
 	controlplane.Await(t, time.Minute, "the victim to terminate", func() bool { return get("owned").DeletionTimestamp != nil })
