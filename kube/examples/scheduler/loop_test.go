@@ -147,6 +147,7 @@ func TestNoGangStaysHalfEvicted(t *testing.T) {
 				if a == deletes && pod == "m1" && failures > 0 {
 					failures--
 					s.tracker.OnDelete(pods[0]) // nobody needs the room any more
+					s.tracker.OnDelete(pods[1]) // and no member shows that the gang is broken
 					return http.StatusGatewayTimeout
 				}
 				if a == deletes {

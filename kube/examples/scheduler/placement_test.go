@@ -5,6 +5,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"example.com/preemption"
 	"example.com/preemption/kube/internal/fixture"
 )
 
@@ -34,4 +35,12 @@ func TestReplicaGoesToTheNodeWithTheFewest(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestReplicaInAQueueClearsNoNominationOnANodeThatItAvoids(t *testing.T) {
+	s := offlineWith(t, options{queues: []*preemption.Queue{{Name: unlabelled}}}, replica("", "web", "", "1"),
+		replica("a", "web", "-1", "1"), nominee("a", fixture.PodOn("", "lower", 0, "cpu", "3")))
+	if p := s.planFor(t, "web"); p.summary() != "fits b []" || len(p.released) > 0 {
+		t.Errorf("%s, and %v lose their nominations", p.summary(), p.released)
+	}
 }
