@@ -53,6 +53,7 @@ func caseOf(m *machine, pending *task) preemption.NodeCase {
 	}
 	c := preemption.NodeCase{
 		Preemptor: asPod(pending), Node: &preemption.Node{Name: m.name}, DryRun: preemption.NewDryRun(add, remove, fits),
+		Release:  preemption.Release137,
 		Monotone: true, // a further task never makes room, so a few fit tests are enough
 	}
 	for _, t := range m.tasks {
