@@ -25,6 +25,9 @@ func (a *attempt) mayCount() bool {
 	if !a.policy.CountNominees || a.policy.Shadow || a.turn.preemptor.lostRoom || a.whyLeft() != "" {
 		return false
 	}
+	if len(a.kept) > 0 { // the library counts only for a pod that fits nowhere
+		return false
+	}
 	// The library does not know the profile's default spreads.
 	a.profile.once.Do(func() { a.profile.look(a.ctx) })
 	isSpread := slices.Contains(a.profile.plugins, names.PodTopologySpread) && !a.cycle.GetSkipFilterPlugins().Has(names.PodTopologySpread)

@@ -43,7 +43,7 @@ const (
 	Left       Outcome = iota // the library did not decide
 	Preempts                  // clearing a node helps
 	Unhelpful                 // nothing that may be evicted helps
-	Ineligible                // the pod may not preempt now
+	Ineligible                // the pod may not preempt now, or takes the free room of a lower nominee
 	Waits                     // the pod only waits on Node; see [Policy.WaitForTerminating] and [Policy.CountNominees]
 	Delayed                   // a node may be added in time; see [Policy.PreemptionDelay]
 )

@@ -11,7 +11,7 @@ import (
 )
 
 // A pod can lose each room that it waits for, as long as higher pods keep coming. So all its waits for terminating pods
-// share one limit, which begins with the first. After that the pod evicts, as it would without WaitForTerminating.
+// share one limit, which begins with the first. After that the pod waits only if it has nobody to evict or overtake.
 
 // limitFromNow returns the limit of a pod that begins to wait. It has whole seconds, as the pod's status does.
 func (a *attempt) limitFromNow() time.Time {
@@ -40,8 +40,8 @@ func (a *attempt) startLimit() time.Time {
 	return p.endOfWaits
 }
 
-// mayWait reports whether the pod may still wait for terminating pods.
-func (a *attempt) mayWait() bool {
+// withinLimit reports whether the pod may still wait to spare other pods.
+func (a *attempt) withinLimit() bool {
 	limit := a.turn.preemptor.endOfWaits
 	return a.policy.WaitForTerminating > 0 && (limit.IsZero() || a.guard.now.Before(limit))
 }

@@ -21,10 +21,11 @@ import (
 
 // profile is what has to be known about the plugins of the scheduler's profile.
 type profile struct {
-	handle   fwk.Handle
-	features feature.Features
-	once     sync.Once
-	// plugins are the Filter plugins in their order.
+	handle       fwk.Handle
+	features     feature.Features
+	registration func() registration
+	once         sync.Once
+	// plugins are the Filter plugins in their order, without the Decider's own, which passes every dry run.
 	plugins []string
 	listed  bool
 	// counting says that NodeResourcesFit counts every resource: it has the default
@@ -42,7 +43,9 @@ func (p *profile) look(ctx context.Context) {
 	if lister, ok := p.handle.(interface{ ListPlugins() *config.Plugins }); ok {
 		p.listed = true
 		for _, x := range lister.ListPlugins().Filter.Enabled {
-			p.plugins = append(p.plugins, x.Name)
+			if own := p.registration().filter; own == nil || own.Name() != x.Name {
+				p.plugins = append(p.plugins, x.Name)
+			}
 		}
 	}
 	p.counting = countsEverything(p.handle)

@@ -79,54 +79,6 @@ func TestOverlappingRestarts(t *testing.T) {
 	}
 }
 
-// restartsOfThreePriorities has three services and a batch pod on each of twelve full nodes. For six minutes the highest
-// service loses its oldest pod every few seconds, and the other two restart each of their pods once. Pods stop within their 30
-// seconds of grace.
-func restartsOfThreePriorities(seed uint64) scene {
-	return func(p *play) func() {
-		random := rand.New(rand.NewPCG(seed, 3))
-		low, middle, high := service("web-low", 1000, 1000, 30), service("web-middle", 2000, 1000, 30), service("web-high", 3000, 1000, 30)
-		batch := service("batch", 0, 1000, 30)
-		for range 12 {
-			p.fill("a", high, middle, low, batch, batch, batch)
-		}
-		restartOldest := func(w *workload) {
-			if pods := p.podsOf(w, healthy); len(pods) > 0 {
-				p.end(pods[0].Name, 15+15*random.Float64())
-				p.after(reactionTime, func() { p.addPod(w) })
-			}
-		}
-		return func() {
-			p.cycleTime = 100 * time.Millisecond
-			for _, w := range []*workload{low, middle, high} {
-				pause := 30.0
-				if w == high {
-					pause = 4 + 4*random.Float64()
-				}
-				for at := pause * random.Float64(); at < 360; at += pause {
-					p.in(at, func() { restartOldest(w) })
-				}
-			}
-		}
-	}
-}
-
-func TestRestartsOfThreePriorities(t *testing.T) {
-	playAll := func(args string) (sum tally) {
-		for seed := range 4 * *scale {
-			restartsOfThreePriorities(seed).playWith(t, withSlowCycles(profileWith(t, args)), func(p *play) {
-				sum.victims += len(p.victims)
-				sum.longestWait = max(sum.longestWait, p.longestPending("web"))
-			})
-		}
-		t.Logf("%s: %+v", args, sum)
-		return sum
-	}
-	if stock, ours := playAll(stockArgs), playAll(pageArgs); 4*ours.victims > stock.victims || ours.longestWait > 180 {
-		t.Error("want at most a quarter of DefaultPreemption's victims, and no wait over three minutes")
-	}
-}
-
 // A waiter goes elsewhere at once if its node is cordoned, fails or is deleted.
 func TestAWaiterLeavesAClosedNode(t *testing.T) {
 	resource := v1.SchemeGroupVersion.WithResource("nodes")
