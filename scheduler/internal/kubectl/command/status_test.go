@@ -85,3 +85,52 @@ func TestAWaiterThatStartsBeforeItsLimitEvictsNobody(t *testing.T) {
 		withStatus(half("web-3", ""), "nominatedNodeName: a1, "+unschedulable(message)) + withStatus(half("web-4", ""), "nominatedNodeName: a1")
 	runCases(t, []commandCase{{"simulate", cluster, "", "simulate" + pluginProfile(t, "waitForTerminating: 1m"), 0, "2 pods started, 0 evicted"}})
 }
+
+// Half of b1 is free for the lower pod db-2, and the rest follows in 20 seconds. web-2 fits there, or on a1 once web-1 is gone.
+func TestAPodLeavesALowerNomineeItsRoom(t *testing.T) {
+	base := nodesAtNoon + marked(podDoc("web-1", "Deployment", "a1", 100, 4, ""), inTwenty) +
+		marked(podDoc("db-1", "Deployment", "b1", 50, 2, ""), inTwenty) + withStatus(podDoc("db-2", "Deployment", "", 50, 4, ""), "nominatedNodeName: b1")
+	web := podDoc("web-2", "Deployment", "", 100, 2, "")
+	until := func(limit time.Duration) string {
+		message := statustext.WaitsForTerminating("a1", noon.Add(20*time.Second), noon.Add(limit))
+		refusals := "available: 1 Insufficient cpu, 1 " + statustext.KeptForNominee + "."
+		return base + withStatus(web, "nominatedNodeName: a1, "+strings.Replace(unschedulable(message), "available.", refusals, 1))
+	}
+	waiting := pluginProfile(t, "waitForTerminating: 1m")
+	withoutFilter := " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"+
+		"profiles: [{plugins: {postFilter: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}, "+
+		"pluginConfig: [{name: Preemption, args: {waitForTerminating: 1m}}]}]")
+	const state = "explain web-2 -o 'jsonpath={.state} {.node} {.fitNodes}'"
+	const placement = `simulate -o 'jsonpath={.pods[?(@.name=="web-2")].node};'`
+	quote := "its scheduler makes it wait.*" + regexp.QuoteMeta(statustext.KeptForNominee) + ".*waiting on node a1"
+	runCases(t, []commandCase{
+		{"it waits", base + web, "", state + waiting, 0, `^fits-once-gone a1 \[\]`},
+		{"the reason", base + web, "", "explain web-2" + waiting, 0, "It waits, and evicts nobody.*node b1 has room for it now"},
+		{"HTML", base + web, "", "explain web-2 -o html" + waiting, 0, "node b1 has room for it now"},
+		{"in a simulation", base + web, "", placement + waiting, 0, "^a1;"},
+		{"kube-scheduler", base + web, "", state, 0, "^fits b1"},
+		{"it never preempts", base + podDoc("web-2", "Deployment", "", 100, 2, "preemptionPolicy: Never,"), "", state + waiting, 0, "^fits b1"},
+		{"its limit is over", until(0), "", state + waiting, 0, "^fits b1"},
+		{"its limit ends too soon", until(5 * time.Second), "", placement + waiting, 0, "^b1;"},
+		{"its status", until(time.Minute), "", "explain web-2" + waiting, 0, "It waits, and evicts nobody.*" + quote},
+		{"its status without the profile", until(time.Minute), "", "explain web-2", 0, quote},
+		{"no Filter", base + web, "", "explain web-2" + withoutFilter, 0, "Preemption is not enabled at filter"},
+	})
+	runSilentCases(t, []commandCase{{"multiPoint", base + web, "", "explain web-2" + waiting, 0, "not enabled at filter"}})
+}
+
+// db-2 needs all of a1, where db-1 ends in 20 seconds. If it lost its nomination, web-1 would wait there instead of evicting.
+func TestAPodWithoutVictimsWaitsBeyondItsLimit(t *testing.T) {
+	waiting := pluginProfile(t, "waitForTerminating: 1m")
+	for _, limit := range []time.Duration{-time.Minute, 5 * time.Second} {
+		message := statustext.WaitsForTerminating("a1", noon.Add(20*time.Second), noon.Add(limit))
+		cluster := nodesAtNoon + marked(podDoc("db-1", "Deployment", "a1", 100, 4, ""), inTwenty) +
+			podDoc("api-1", "Deployment", "b1", 100, 3, "") + podDoc("batch-1", "Deployment", "b1", 1, 1, "") +
+			withStatus(podDoc("db-2", "Deployment", "", 100, 4, ""), "nominatedNodeName: a1, "+unschedulable(message)) +
+			podDoc("web-1", "Deployment", "", 100, 1, "")
+		runCases(t, []commandCase{
+			{"explain", cluster, "", "explain db-2" + waiting, 0, "It waits, and evicts nobody"},
+			{"simulate", cluster, "", "simulate" + waiting, 0, "2 pods started, 1 evicted"},
+		})
+	}
+}

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"strings"
 
 	"example.com/preemption"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
@@ -25,6 +26,12 @@ func quoteStatus(s *situation.Situation, pod *preemption.Pod) string {
 		return fmt.Sprintf("its scheduler makes it wait, and says %q; --scheduler-config applies that scheduler's policy", message)
 	}
 	return fmt.Sprintf("its scheduler makes it wait, and says %q", message)
+}
+
+// yieldsToNominee reports whether the status says that the pod waits although a lower nominee's room would take it.
+func yieldsToNominee(pod *preemption.Pod) bool {
+	message := situation.UnschedulableMessage(pod)
+	return statustext.KindOf(message) == statustext.KindTerminating && strings.Contains(message, statustext.KeptForNominee)
 }
 
 // noteStatuses quotes the statuses of the wanted pods of the input, for an answer about several pods.

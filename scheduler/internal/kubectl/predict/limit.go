@@ -14,7 +14,7 @@ import (
 
 // A pod of the input may have begun to wait long ago, so the limit in its status can end before its room is free. The
 // plugin tries it again then, but a simulation does not. So a trial finds the pods that are still waiting at their limit,
-// and those stop waiting in their last cycle before it.
+// and for those it ends in their last cycle before it.
 
 // lastWaits has the time of that cycle for each such pod.
 type lastWaits map[*v1.Pod]time.Duration
@@ -58,7 +58,7 @@ func awaitsTermination(r *preemption.Result) bool {
 	return r != nil && r.Outcome == preemption.OutcomePreempt && len(r.Waiting) > 0 && len(r.Terminating) > 0
 }
 
-// over reports whether a pod waits no more at that time of the simulation.
+// over reports whether a pod's limit counts as over at that time of the simulation.
 func (l lastWaits) over(p *preemption.Pod, at time.Duration) bool {
 	last, found := l[kube.PodOf(p)]
 	return found && at >= last

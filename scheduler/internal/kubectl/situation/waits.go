@@ -8,6 +8,7 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/statustext"
+	"example.com/preemption/scheduler/internal/waitlimit"
 )
 
 // EndOfWaits returns the limit that the plugin has written into a pod's status. It is zero if there is none, or if the
@@ -20,14 +21,9 @@ func (s *Situation) EndOfWaits(p *preemption.Pod) time.Time {
 	return limit
 }
 
-func (s *Situation) mayWait(p *preemption.Pod, now time.Time) bool {
-	limit := s.EndOfWaits(p)
-	return limit.IsZero() || now.Before(limit)
-}
-
 // waitFor is the plugin's rule. It counts on no pod beside a stuck victim, because the node may be at fault.
-func (s *Situation) waitFor(now time.Time) func(*preemption.Pod, []*preemption.Pod) bool {
-	ending := preemption.EndingWithin(now, s.Config.policy.WaitForTerminating)
+func (s *Situation) waitFor(preemptor *preemption.Pod, now time.Time) func(*preemption.Pod, []*preemption.Pod) bool {
+	ending := waitlimit.WaitFor(now, s.Config.policy.WaitForTerminating, s.EndOfWaits(preemptor))
 	stuckVictim := func(p *preemption.Pod) bool {
 		return p.Termination == preemption.TerminatingByPreemption && s.longPastGrace(p)
 	}
