@@ -9,9 +9,8 @@ import (
 	"example.com/preemption"
 )
 
-// choose returns the node for a pod that fits: its nominated node if that takes
-// it, and otherwise the one that the placer chooses. first is the first node
-// that takes it.
+// choose returns the node for a pod that fits. first is the node of the decision. The pod stays there if it is nominated to
+// it, and otherwise the placer chooses. A custom Placer has the last word, even on a lower nominee's room.
 func (s *Simulation) choose(e *preemption.Evaluator, l *life, p *preemption.Pod, first *preemption.Node) (*preemption.Node, error) {
 	switch {
 	case first.Name == l.node || l.onlyOn != "":
@@ -29,7 +28,7 @@ func (s *Simulation) choose(e *preemption.Evaluator, l *life, p *preemption.Pod,
 // choices yields the nodes that take a pod. With WaitFor, the decision has avoided the room of lower nominees, and a
 // score must not undo that. So any other node than the decided one has to take the pod beside all its nominees.
 func (s *Simulation) choices(e *preemption.Evaluator, p *preemption.Pod, decided *preemption.Node) iter.Seq2[*preemption.Node, error] {
-	if e.WaitFor == nil {
+	if e.WaitFor == nil || s.hasTenants {
 		return e.Fitting(s.ctx, s.cluster, p)
 	}
 	lowest, hasRoomForAll := *p, make(map[*preemption.Node]bool)
@@ -49,10 +48,9 @@ func (s *Simulation) choices(e *preemption.Evaluator, p *preemption.Pod, decided
 	}
 }
 
-// hasOwnRules reports whether a cluster follows the library's rules for nominees, not kube-scheduler's.
-func hasOwnRules(state preemption.ClusterState) bool {
+func hasTenants(state preemption.ClusterState) bool {
 	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
-	return state.CustomGroups || len(state.Queues) > 0 || slices.ContainsFunc(state.PodGroups, elastic)
+	return len(state.Queues) > 0 || slices.ContainsFunc(state.PodGroups, elastic)
 }
 
 // clearedBy returns the nominations that a pod clears on the node chosen for it. The decision lists those of
