@@ -13,6 +13,7 @@ import (
 
 const (
 	deniedFor  = 10 * time.Minute // a denied pod is no victim for this long
+	doubtedFor = time.Minute      // a request that has failed may still take effect for this long
 	recentFor  = time.Hour        // a workload's losses count for this long
 	mostRecent = 10_000           // and only so many of them, because each decision reads them
 )
@@ -23,30 +24,55 @@ var errDenied = errors.New("the eviction is denied")
 
 // evictions is what the scheduler remembers of its requests.
 type evictions struct {
-	victims []*preemption.Pod    // the oldest first
-	unsent  []*preemption.Pod    // the pods that still have to follow the first one of their atomic group
+	victims []*preemption.Pod // the oldest first
+	unsent  []*preemption.Pod // the pods that still have to follow the first one of their atomic group
+	doubts  []doubt
 	denied  map[string]time.Time // for each denied pod, and for its owner
+}
+
+// A doubt is a request that has failed without a denial. Perhaps only its answer was lost.
+type doubt struct {
+	pod    *preemption.Pod
+	victim *preemption.Victim
+	at     time.Time
 }
 
 // evictAll evicts the victims of a decision. It stops at a failure, because the others alone are of no use.
 func (s *scheduler) evictAll(ctx context.Context, result *preemption.Result) error {
-	for _, p := range s.likelyDenialsFirst(result.Delete) {
+	for i, p := range s.likelyDenialsFirst(result.Delete) {
 		if !isRunning(s.latest(p)) { // it has been recorded with its group
 			continue
 		}
-		if err := s.request(ctx, p); err != nil {
-			return fmt.Errorf("evicting %s for %s: %w", p, result.Preemptor, err)
+		v := result.Victims[slices.IndexFunc(result.Victims, func(v *preemption.Victim) bool { return slices.Contains(v.Pods, p) })]
+		s.doubts = slices.DeleteFunc(s.doubts, func(d doubt) bool { return slices.Contains(v.Pods, s.latest(d.pod)) })
+		err := s.request(ctx, p)
+		switch {
+		case err == nil:
+			err = s.record(v, p)
+		case !errors.Is(err, errDenied):
+			s.doubts = append(s.doubts, doubt{p, v, s.now()})
+		case i == 0:
+			err = errors.Join(err, s.giveUpNode(result))
 		}
-		i := slices.IndexFunc(result.Victims, func(v *preemption.Victim) bool { return slices.Contains(v.Pods, p) })
-		if err := s.record(result.Victims[i], p); err != nil {
-			return err
+		if err != nil {
+			return fmt.Errorf("evicting %s for %s: %w", p, result.Preemptor, err)
 		}
 	}
 	return nil
 }
 
+// giveUpNode takes back a decision that has evicted nobody, so that the node's lower nominees need not evict again.
+func (s *scheduler) giveUpNode(result *preemption.Result) error {
+	err := s.cluster.Nominate(result.Preemptor, "")
+	for _, lower := range result.ClearNominations {
+		err = errors.Join(err, s.cluster.Nominate(lower, result.Node.Name))
+	}
+	return err
+}
+
 // likelyDenialsFirst orders the requests so that a denial comes before anybody is evicted in vain. Pods whose owner has
 // been denied come first, and those whose owner has lost a pod come last. Otherwise the least important pod goes first.
+// This learns nothing if all pods have different owners. If your platform can test a request, test them all first.
 func (m *evictions) likelyDenialsFirst(pods []*preemption.Pod) []*preemption.Pod {
 	var likely, unknown, unlikely []*preemption.Pod
 	for _, p := range slices.Backward(pods) {
@@ -71,20 +97,37 @@ func (s *scheduler) request(ctx context.Context, p *preemption.Pod) error {
 }
 
 // record commits a victim, which charges its PDBs. An atomic group is lost with its first pod, so all of it is committed.
-func (s *scheduler) record(v *preemption.Victim, evicted *preemption.Pod) error {
-	err := s.cluster.Commit(&preemption.Result{Victims: []*preemption.Victim{v}})
+func (s *scheduler) record(v *preemption.Victim, evicted *preemption.Pod) (err error) {
 	for _, p := range v.Pods {
-		if !isRunning(p) {
+		dated := p.Clone() // Commit knows no time, and without one nobody would notice that the victim hangs
+		dated.Termination, dated.TerminatesAt = preemption.TerminatingByPreemption, s.now().Add(p.GracePeriod)
+		if isRunning(p) {
+			s.victims = append(s.victims, dated)
+		}
+		if !isRunning(s.latest(p)) {
 			continue
 		}
 		if p != evicted {
 			s.unsent = append(s.unsent, p)
 		}
-		dated := p.Clone() // Commit knows no time, and without one nobody would notice that the victim hangs
-		dated.Termination, dated.TerminatesAt = preemption.TerminatingByPreemption, s.now().Add(p.GracePeriod)
-		s.victims = append(s.victims, dated)
+		one := preemption.NewPodVictim(p, s.cluster.Node(p.NodeName))
+		err = errors.Join(err, s.cluster.Commit(&preemption.Result{Victims: []*preemption.Victim{one}}))
 		err = errors.Join(err, s.cluster.UpdatePod(dated))
 	}
+	return err
+}
+
+// settleDoubts records the victims that have stopped although their request seemed to fail.
+func (s *scheduler) settleDoubts() (err error) {
+	var open []doubt
+	for _, d := range s.doubts {
+		if isRunning(s.latest(d.pod)) {
+			open = append(open, d)
+		} else {
+			err = errors.Join(err, s.record(d.victim, d.pod))
+		}
+	}
+	s.doubts = open
 	return err
 }
 
@@ -133,9 +176,10 @@ func (m *evictions) isDenied(p *preemption.Pod) bool { return !m.denied[p.String
 
 func ownerKey(p *preemption.Pod) string { return p.Namespace + "/" + p.Owner.Kind + "/" + p.Owner.Name }
 
-// forget drops old victims and denials.
+// forget drops old victims, doubts and denials.
 func (m *evictions) forget(now time.Time) {
 	m.victims = m.victims[max(len(m.victims)-mostRecent, 0):]
 	m.victims = slices.DeleteFunc(m.victims, func(p *preemption.Pod) bool { return now.Sub(p.TerminatesAt) > recentFor })
+	m.doubts = slices.DeleteFunc(m.doubts, func(d doubt) bool { return now.Sub(d.at) > doubtedFor })
 	maps.DeleteFunc(m.denied, func(_ string, at time.Time) bool { return now.Sub(at) > deniedFor })
 }
