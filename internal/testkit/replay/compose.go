@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -142,30 +143,16 @@ func (p *composed) ineligible() string {
 	return ""
 }
 
-// search looks at the potential nodes one after another, from the offset until
-// enough candidates are found if the case is sampled.
+// search has one worker, because a dry run records its node's status. So the answer also shows whether
+// SampleNodes evaluates the nodes that kube-scheduler does.
 func (p *composed) search(potential []*preemption.Node) ([]*preemption.Candidate, error) {
-	start, enough := 0, len(potential)
-	if s := sampling(p.c); s != nil {
-		start, enough = p.c.Offset, s.Count(len(potential))
-	}
-	var clean, violating []*preemption.Candidate
-	for i := range potential {
-		if p.c.Sampling != nil && len(clean) > 0 && len(clean)+len(violating) >= enough {
-			break
-		}
-		found, err := p.dryRun(potential[(start+i)%len(potential)])
-		switch {
-		case err != nil:
-			return nil, err
-		case found == nil:
-		case found.Violations == 0 && len(clean) < enough:
-			clean = append(clean, found)
-		case found.Violations > 0 && len(violating) < enough:
-			violating = append(violating, found)
-		}
-	}
-	return append(clean, violating...), nil
+	var failures error // SampleNodes would pass over them beside a candidate
+	found, err := preemption.SampleNodes(potential, sampling(p.c), 1, func(n *preemption.Node) (*preemption.Candidate, error) {
+		c, err := p.dryRun(n)
+		failures = errors.Join(failures, err)
+		return c, nil
+	})
+	return found, errors.Join(err, failures)
 }
 
 func (p *composed) dryRun(n *preemption.Node) (*preemption.Candidate, error) {
