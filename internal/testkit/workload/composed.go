@@ -17,25 +17,40 @@ func ByHand(c *preemption.Cluster) CaseMaker {
 	}
 }
 
-// Candidates selects the victims on every node. It is the work that kube-scheduler's dry runs do, so it
-// leaves out the checks that come before preemption.
-func Candidates(c *preemption.Cluster, p *preemption.Pod, caseOf CaseMaker) ([]*preemption.Candidate, error) {
+// VictimsOn prepares the filters for a pod, and returns the function that selects its victims on one node. That is
+// the work of kube-scheduler's dry runs, so it leaves out the checks that come before preemption.
+func VictimsOn(c *preemption.Cluster, p *preemption.Pod, caseOf CaseMaker) (func(*preemption.Node) (*preemption.Candidate, error), error) {
 	filters, err := preemption.All(preemption.DefaultFilters()...).Prepare(p, c)
 	if err != nil {
 		return nil, err
 	}
-	var candidates []*preemption.Candidate
-	for _, node := range c.Nodes() {
+	return func(node *preemption.Node) (*preemption.Candidate, error) {
 		nodeCase, err := caseOf(p, node, filters)
 		if err != nil {
 			return nil, err
 		}
 		s, err := preemption.SelectVictimsOnNode(nodeCase)
+		if err != nil || !s.Status.Fits() {
+			return nil, err
+		}
+		return &preemption.Candidate{Node: node, Victims: s.Victims, Violations: s.Violations}, nil
+	}, nil
+}
+
+// Candidates selects the victims on every node.
+func Candidates(c *preemption.Cluster, p *preemption.Pod, caseOf CaseMaker) ([]*preemption.Candidate, error) {
+	victimsOn, err := VictimsOn(c, p, caseOf)
+	if err != nil {
+		return nil, err
+	}
+	var candidates []*preemption.Candidate
+	for _, node := range c.Nodes() {
+		candidate, err := victimsOn(node)
 		if err != nil {
 			return nil, err
 		}
-		if s.Status.Fits() {
-			candidates = append(candidates, &preemption.Candidate{Node: node, Victims: s.Victims, Violations: s.Violations})
+		if candidate != nil {
+			candidates = append(candidates, candidate)
 		}
 	}
 	return candidates, nil

@@ -1,0 +1,1 @@
+../../_judge/sample_test.go
