@@ -114,3 +114,14 @@ func TestAnyPriorityWhereTheBestSearchEndsEarly(t *testing.T) {
 		t.Errorf("got %+v and %v, want 30 victims that are not exact", r, err)
 	}
 }
+
+// An evaluator's Eligible is nil by default, and callers add their rules to it.
+func TestEligibleIfAllSkipsNil(t *testing.T) {
+	refuse := func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool { return false }
+	if !preemption.EligibleIfAll(nil)(nil, nil, nil) {
+		t.Error("nil alone refuses a victim")
+	}
+	if preemption.EligibleIfAll(nil, refuse)(nil, nil, nil) {
+		t.Error("the rule after nil is not asked")
+	}
+}
