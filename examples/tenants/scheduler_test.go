@@ -185,7 +185,8 @@ func TestGangsGetAllTheirGPUs(t *testing.T) {
 	}
 }
 
-// The owner of old has deleted it, with an hour of grace.
+// The owner of old has deleted it, with an hour of grace. The new job has been queued for an hour. If the limit counted from
+// its arrival, it would evict at once.
 func TestAJobEvictsAfterItsLimit(t *testing.T) {
 	s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 16})
 	s.runs("borrower", "web", 8, 0, 0)
