@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -27,16 +28,16 @@ func readGang(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error)
 	if name == "" {
 		return nil, nil
 	}
-	if _, err := gangSize(object); err != nil {
-		return nil, err
-	}
 	return &preemption.PodGroup{Name: name, Priority: pod.Priority, DisruptionMode: preemption.DisruptAll}, nil
 }
 
-func gangSize(pod *v1.Pod) (int, error) {
-	size, err := strconv.Atoi(pod.Labels[gangSizeLabel])
-	if err != nil || size < 1 {
-		return 0, fmt.Errorf("label %s is %q: want the number of pods in the gang", gangSizeLabel, pod.Labels[gangSizeLabel])
+// gangSize checks the label of every member, and returns that of the first.
+func gangSize(members []*preemption.Pod) (size int, err error) {
+	for _, pod := range slices.Backward(members) {
+		size, err = strconv.Atoi(pod.Labels[gangSizeLabel])
+		if err != nil || size < 1 {
+			return 0, fmt.Errorf("pod %s: label %s is %q: want the number of pods in the gang", pod, gangSizeLabel, pod.Labels[gangSizeLabel])
+		}
 	}
 	return size, nil
 }

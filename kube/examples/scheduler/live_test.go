@@ -166,6 +166,20 @@ func TestBurstKeepsThePDB(t *testing.T) {
 	}
 }
 
+// 40 high and 150 low pods are pending, and a node comes that takes 40. kube-scheduler also binds only the high ones.
+func TestANewNodeGoesToTheHigherPodsOnAControlPlane(t *testing.T) {
+	w := newWorld(t, 1)
+	w.add("db", 1, true, false)
+	w.addLow("batch", 150)
+	defer w.start()()
+	w.await(map[string]int{"db": 1}, map[string]int{"batch": 150})
+	w.add("api", 40, true, false)
+	w.await(map[string]int{"db": 1}, map[string]int{"batch": 150, "api": 40})
+	w.check(w.api.CoreV1().Nodes().Create(t.Context(), fixture.NodeWith("new", "cpu", "160", "pods", "110"), metav1.CreateOptions{}))
+	// A low pod that was bound would be evicted, and then be missing here.
+	w.await(map[string]int{"db": 1, "api": 40}, map[string]int{"batch": 150})
+}
+
 func TestGangs(t *testing.T) {
 	w := newWorld(t, 3)
 	w.add("broken", 3, false, true)
@@ -273,6 +287,29 @@ func TestRolloutEvictsOnlyWithoutAPatience(t *testing.T) {
 			w.add("web", 1, true, false)
 			controlplane.Await(t, time.Minute, "a nomination", func() bool { return w.count("web", nominated) == 1 })
 			w.await(want, nil)
+		})
+	}
+}
+
+func TestPodsThatCannotBeDecidedAreToldWhy(t *testing.T) {
+	w := newWorld(t, 4)
+	disk, device := withVolume(fixture.PodOn("", "disk", 0, "cpu", "1")), fixture.PodOn("", "device", 0, "cpu", "1")
+	device.Spec.ResourceClaims = []v1.PodResourceClaim{{Name: "gpu", ResourceClaimName: new("gpu")}}
+	right, mistyped := member(fixture.PodOn("", "member-1", 0, "cpu", "1"), 2), member(fixture.PodOn("", "member-2", 0, "cpu", "1"), 2)
+	mistyped.Labels[gangSizeLabel] = "two"
+	const badSize = `pod default/member-2: label example.com/gang-size is "two"`
+	reasons := map[*v1.Pod]string{disk: "no filter for spec.volumes", device: "no filter for spec.resourceClaims", right: badSize, mistyped: badSize}
+	for p := range reasons {
+		p.UID, p.Spec.Priority, p.Spec.SchedulerName, p.Spec.Containers[0].Image = "", nil, "test", "none"
+		w.check(w.api.CoreV1().Pods("default").Create(t.Context(), p, metav1.CreateOptions{}))
+	}
+	defer w.start()()
+	w.await(nil, map[string]int{"": 4})
+	for p, reason := range reasons {
+		controlplane.Await(t, time.Minute, "an event of "+p.Name+" that says: "+reason, func() bool {
+			events, err := w.api.CoreV1().Events("default").List(t.Context(), metav1.ListOptions{FieldSelector: "involvedObject.name=" + p.Name})
+			w.check(events, err)
+			return len(events.Items) == 1 && strings.Contains(events.Items[0].Message, reason)
 		})
 	}
 }
