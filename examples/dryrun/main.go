@@ -11,8 +11,6 @@ import (
 	"example.com/preemption"
 )
 
-const gpu = "example.com/gpu"
-
 func pod(name, on string, priority int32, gpus int64) *preemption.Pod {
 	return &preemption.Pod{Namespace: "lab", Name: name, NodeName: on, Priority: priority, Requests: preemption.Resources{gpu: gpus}}
 }
