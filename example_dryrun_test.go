@@ -3,6 +3,7 @@ package preemption_test
 import (
 	"fmt"
 	"log"
+	"math/rand/v2"
 	"slices"
 
 	"example.com/preemption"
@@ -75,16 +76,17 @@ func ExampleNewDryRun() {
 		return
 	}
 
-	var candidates []*preemption.Candidate
-	for _, m := range machines {
+	victimsOn := func(m *machine) (*preemption.Candidate, error) {
 		c := caseOf(m, pending)
 		s, err := preemption.SelectVictimsOnNode(c)
-		if err != nil {
-			log.Fatal(err)
+		if err != nil || !s.Status.Fits() {
+			return nil, err
 		}
-		if s.Status.Fits() {
-			candidates = append(candidates, &preemption.Candidate{Node: c.Node, Victims: s.Victims, Violations: s.Violations})
-		}
+		return &preemption.Candidate{Node: c.Node, Victims: s.Victims, Violations: s.Violations}, nil
+	}
+	candidates, err := preemption.SampleNodes(machines, preemption.DefaultSampling(rand.IntN), 1, victimsOn)
+	if err != nil {
+		log.Fatal(err)
 	}
 	if best, _ := preemption.PickOneNode(candidates); best != nil {
 		fmt.Println("stop", best.Pods(), "on", best.Node.Name)
