@@ -16,6 +16,12 @@ type VolumeFilter[Pod comparable] interface {
 	VolumeClaims(Pod) []Claim
 }
 
+// A GateFilter is a filter that tells the library which pending pods the scheduler will not try, because the library knows no
+// scheduling gates.
+type GateFilter[Pod comparable] interface {
+	IsGated(Pod) bool
+}
+
 // A NomineeView is a view in which spreads and pod affinity count some nominees as if they were bound.
 type NomineeView[Pod comparable] interface {
 	CountsNominee(Pod) bool

@@ -52,6 +52,19 @@ func ending(p *preemption.Pod, second int) *preemption.Pod {
 	return p
 }
 
+// gates is a filter that refuses nothing. It reports the pods of one app as gated, as the filters of the module scheduler do.
+type gates struct{ app string }
+
+func (gates) Name() string { return "Gates" }
+
+func (gates) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) { return nil, nil }
+
+func (g gates) IsGated(p *preemption.Pod) bool { return p.Labels["app"] == g.app }
+
+func gating(app string) []preemption.Filter {
+	return append(preemption.DefaultFilters(), preemption.All(gates{app}))
+}
+
 func selecting(app string) *preemption.Selector {
 	return &preemption.Selector{MatchLabels: map[string]string{"app": app}}
 }
