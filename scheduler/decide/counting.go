@@ -25,7 +25,7 @@ func (a *attempt) mayCount() bool {
 	if !a.policy.CountNominees || a.policy.Shadow || a.turn.preemptor.lostRoom || a.whyLeft() != "" {
 		return false
 	}
-	if len(a.kept) > 0 { // the library counts only for a pod that fits nowhere
+	if len(a.promised) > 0 { // the library counts only for a pod that fits nowhere
 		return false
 	}
 	// The library does not know the profile's default spreads.
