@@ -300,3 +300,20 @@ func (s situation) check(t *testing.T, ours score) {
 		t.Errorf("the youngest workload loses %d pods, want at most %d", ours.losses, s.losses)
 	}
 }
+
+// The informers lag when an outage ends, so each pod decides again before it sees its own eviction.
+func TestAPodKeepsTheRoomThatItHasJustCleared(t *testing.T) {
+	_, policy := trouble{}.profiles(t)
+	for _, lag := range []time.Duration{200, 400, 600, 800, 1000, 1200} {
+		lag *= time.Millisecond
+		s := situation{preemptors: 3, within: time.Minute, evictions: 3, onlyYoung: true, prepare: func(p *play) {
+			p.addYoungest(3, workload{})
+			p.refuseAll(20*time.Second, errWebhook)
+			p.lag = lag
+		}}
+		t.Run(lag.String(), func(t *testing.T) {
+			ours, _ := s.play(t, withoutArgs(policy))
+			s.check(t, ours)
+		})
+	}
+}
