@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -303,4 +304,39 @@ func TestAPodGroupOvertakesAtOnce(t *testing.T) {
 		p.addGroup(api, 1)
 		restartAPI(p, api)
 	}).wantLikeStock(t, pageArgs, "api", 1)
+}
+
+// On one node a pod of api restarts every seven seconds. The only pod of the large, lower web restarts once, and has
+// nobody to evict.
+func TestALowerNomineeStartsBesideHigherWaiters(t *testing.T) {
+	scene(func(p *play) func() {
+		api := service("api", 2000, 1000, 30)
+		p.fill("a", append(slices.Repeat([]*workload{api}, 12), service("web", 1000, 3000, 30))...)
+		return func() {
+			for i := range 40 {
+				p.in(float64(7*i), func() { p.terminate(p.podsOf(api, healthy)[0]) })
+			}
+			p.in(17, func() { p.terminate(p.pods["web-01"]) })
+		}
+	}).play(t, pageArgs, func(p *play) {
+		if web, api := p.longestPending("web"), p.longestPending("api"); web > 35 || api > 40 {
+			t.Errorf("web is pending for %.0f s and api for %.0f s, want at most 35 s and 40 s", web, api)
+		}
+	})
+}
+
+// The critical daemon fits after 15 seconds. If it let web go first, it would have to wait for 55.
+func TestACriticalWaiterDoesNotStepAside(t *testing.T) {
+	scene(func(p *play) func() {
+		const critical = 2000000000
+		p.fill("a", service("web", 1000, 1000, 5), service("early", critical, 2000, 15), service("late", critical, 1000, 55))
+		return func() {
+			p.terminate(p.pods["web-01"])
+			p.in(1, func() {
+				p.end("early-01", 15)
+				p.end("late-01", 55)
+				p.addPod(service("daemon", critical, 3000, 30))
+			})
+		}
+	}).wantWithin(t, "daemon", 16)
 }
