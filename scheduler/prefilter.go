@@ -2,6 +2,8 @@ package scheduler
 
 import (
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
+	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/claims"
 )
 
@@ -10,6 +12,14 @@ import (
 type preFilter struct {
 	claims.Reader
 	scheduler *Scheduler
+}
+
+var _ waiting.GateFilter[*preemption.Pod] = preFilter{}
+
+// IsGated tells the library of scheduling gates, so that no pod waits for a nominee that has one.
+func (preFilter) IsGated(p *preemption.Pod) bool {
+	pod := kube.PodOf(p)
+	return pod != nil && len(pod.Spec.SchedulingGates) > 0
 }
 
 // Name returns the name of the extension point; statuses name the plugin.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/claims"
 )
@@ -38,6 +39,11 @@ type profileFilter struct {
 
 // Name returns the name of the extension point; statuses name the plugin.
 func (f *profileFilter) Name() string { return "Filter" }
+
+// IsGated has the library ignore the same nominees as [Decider.Filter].
+func (f *profileFilter) IsGated(p *preemption.Pod) bool { return !canStart(kube.PodOf(p)) }
+
+var _ waiting.GateFilter[*preemption.Pod] = &profileFilter{}
 
 func (f *profileFilter) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
 	switch {
