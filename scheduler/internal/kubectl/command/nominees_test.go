@@ -16,8 +16,8 @@ func TestANomineeThatCannotStartKeepsNoRoom(t *testing.T) {
 		{"it can start", cluster + db(""), "", explain, 0, "^fits-once-gone,b1"},
 		{"it is gated", cluster + gated, "", explain, 0, "^fits,a1"},
 		{"it is being deleted", cluster + deleted, "", explain, 0, "^fits,a1"},
-		{"simulated, it can start", cluster + db(""), "", simulate, 0, "^db-1 on a1, web-2 on b1"},
-		{"simulated, it is gated", cluster + gated, "", simulate, 0, "^web-2 on a1"},
-		{"simulated, it is being deleted", cluster + deleted, "", simulate, 0, "^web-2 on a1"},
+		{"a simulation in which it can start", cluster + db(""), "", simulate, 0, "^db-1 on a1, web-2 on b1"},
+		{"one in which it is gated", cluster + gated, "", simulate, 0, "^web-2 on a1"},
+		{"one in which it is being deleted", cluster + deleted, "", simulate, 0, "^web-2 on a1"},
 	})
 }
