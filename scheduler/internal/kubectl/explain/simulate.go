@@ -46,7 +46,6 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 		return nil, err
 	}
 	noteStatuses(s, func(*preemption.Pod) bool { return true })
-	noteUnready(s, r, notStarted)
 	x := &Played{Simulation: simulation(s, r), Report: r, HasPods: len(s.Contents.Cluster.Pods) > 0, KnowsBudgets: knowsBudgets(s)}
 	for i := range x.Pods {
 		x.Pods[i].Cause = why[keyOf(r.Pods[i].Pod)]
@@ -60,9 +59,9 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	if s.Manifest == nil {
 		q.Wanted = func(*preemption.Pod) bool { return true }
 	}
-	q.noteUnready(s, r)
-	x.Warnings = s.Notes
 	asked := q.subjects(s)
+	noteUnready(s, r, func(p *preemption.Pod) bool { return !situation.Started(p) || asked(p) })
+	x.Warnings = s.Notes
 	untried := slices.ContainsFunc(m.LeftOut, func(p *preemption.Pod) bool { return asked(p) && s.NotTried(p) != situation.BeingDeleted })
 	short := q.short(s, r, x.Consequences)
 	x.AllRun = r.End != simulate.Repeats && DrainBlockers(x.Consequences) == 0 && len(short) == 0 && !(untried && s.Manifest != nil)
