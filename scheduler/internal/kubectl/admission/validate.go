@@ -53,7 +53,7 @@ func (a *admission) validateSpec() error {
 	for _, fault := range faults {
 		switch {
 		case !schedulingField.MatchString(fault.Field):
-		case fault.Type == field.ErrorTypeNotSupported:
+		case fault.Type == field.ErrorTypeNotSupported, fault.Detail == "not a valid selector operator":
 			return fault
 		default:
 			a.note("the API server would refuse a new pod in namespace %s: %v", a.pod.Namespace, fault)
