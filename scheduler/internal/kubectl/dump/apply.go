@@ -169,7 +169,7 @@ func (w *Workload) applyOnClient(old *Workload) (metav1.Object, error) {
 		current, err = strategicpatch.StrategicMergePatchUsingLookupPatchMeta(current, patch, fields)
 	}
 	if err == nil {
-		err = (&Contents{}).decode(current, merged)
+		err = (&Contents{}).decode(piece{json: current}, merged)
 	}
 	return merged, err
 }

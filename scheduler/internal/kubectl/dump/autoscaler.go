@@ -17,7 +17,7 @@ func autoscalers() store {
 			return read(c, p)
 		}
 		var old autoscalingv1.HorizontalPodAutoscaler
-		if err := c.decodeNamed(p.json, &old, namespaced); err != nil {
+		if err := c.decodeNamed(p, &old, namespaced); err != nil {
 			return err
 		}
 		x := &autoscalingv2.HorizontalPodAutoscaler{ObjectMeta: old.ObjectMeta}

@@ -49,7 +49,7 @@ func ReadConfigurations(file, kind string) (found [][]byte, err error) {
 // embedded returns the values of a ConfigMap that are objects of a kind, as JSON.
 func embedded(p piece, kind string) (found [][]byte, err error) {
 	var m v1.ConfigMap
-	if err := new(Contents).decode(p.json, &m); err != nil {
+	if err := new(Contents).decode(p, &m); err != nil {
 		return nil, fmt.Errorf("%v: ConfigMap %w", p.at, err)
 	}
 	for _, key := range slices.Sorted(maps.Keys(m.Data)) {

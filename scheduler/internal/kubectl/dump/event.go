@@ -25,7 +25,7 @@ func events[T any, P object[T]](convert func(P) Event) store {
 	return store{
 		read: func(c *Contents, p piece) error {
 			x := P(new(T))
-			if err := c.decode(p.json, x); err != nil {
+			if err := c.decode(p, x); err != nil {
 				return err
 			}
 			e := convert(x)
