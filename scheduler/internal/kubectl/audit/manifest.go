@@ -47,7 +47,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	})
 	addRefused(a, existing, cmp.Or(errBefore, errAfter))
 	a.OnlyNew, a.Known = true, all-len(a.Findings)
-	a.Findings, a.Warnings = append(a.Findings, refused...), slices.Concat(a.Warnings, m.Warnings(), assumptions)
+	a.Findings, a.Warnings = append(a.Findings, refused...), slices.Concat(a.Warnings, m.Warnings(release), assumptions)
 	if len(c.ResourceQuotas) > 0 {
 		a.Warnings = append(a.Warnings, "ResourceQuotas were not checked: simulate tells whether they admit new pods")
 	}
