@@ -20,6 +20,7 @@ func TestSavedAnswers(t *testing.T) {
 		"can-evict":        reopen[explanation.EvictionRisk],
 		"cannot-start":     reopen[explanation.Explanation],
 		"capacity":         reopen[explanation.Capacity],
+		"drain-blocked":    reopen[explanation.Simulation],
 		"drain-stuck":      reopen[explanation.Simulation],
 		"example":          reopen[explanation.Explanation],
 		"gang":             reopen[explanation.GroupExplanation],
