@@ -16,7 +16,7 @@ func TestOrderOfADrain(t *testing.T) {
 	largeNode := func(name string) string { return strings.Replace(nodeDoc(name), "cpu: 4", "cpu: 64", 1) }
 	const (
 		drainBoth = "simulate --what-if node/a1=drain --what-if node/a2=drain"
-		race      = "a race: if the small pods of the drained or failed nodes are replaced first, Deployment default/db has 0 evicted and lacks 1"
+		race      = "a race: if the small pods of the drained or failed nodes are replaced first, Deployment default/db lacks 1 of its pods"
 	)
 	runCases(t, []commandCase{
 		{"two drains", cluster, "", drainBoth, 0, "3 moved, 0 left pending.*" + race},
