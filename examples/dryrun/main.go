@@ -1,5 +1,5 @@
 // Dryrun decides on a preemption without a Cluster, over a DryRun of its own, as a plugin of a
-// scheduling framework does. It is the first route of docs/writing-a-scheduler.md.
+// scheduling framework does. It is the first route of docs/four-functions.md.
 package main
 
 import (
