@@ -7,22 +7,27 @@ import (
 	"example.com/preemption"
 )
 
-// This file is the site's own fit test. It knows CPUs, node selectors, spreads, and anti-affinity between the pods of a node.
+// This file is the site's own fit test. It knows resources, node selectors, spreads, and anti-affinity between the pods of a node.
 
-// hasRoom reports whether a node has the CPUs for a pod beside some nominees, once some of its pods are gone.
+// hasRoom reports whether a node has the resources for a pod beside some nominees, once some of its pods are gone.
 func (s *Site) hasRoom(p *preemption.Pod, n *preemption.Node, nominees, gone []*preemption.Pod) bool {
-	free := n.Allocatable[preemption.CPU] - p.Requests[preemption.CPU]
-	for _, name := range s.on[n.Name] {
-		if !slices.ContainsFunc(gone, func(x *preemption.Pod) bool { return x.Name == name }) {
-			free -= s.pods[name].Requests[preemption.CPU]
+	for resource, wanted := range p.Requests {
+		free := n.Allocatable[resource]
+		for _, name := range s.on[n.Name] {
+			if !slices.ContainsFunc(gone, func(x *preemption.Pod) bool { return x.Name == name }) {
+				free -= s.pods[name].Requests[resource]
+			}
+		}
+		for _, other := range nominees {
+			if other.Name != p.Name {
+				free -= other.Requests[resource]
+			}
+		}
+		if wanted > max(free, 0) {
+			return false
 		}
 	}
-	for _, other := range nominees {
-		if other.Name != p.Name {
-			free -= other.Requests[preemption.CPU]
-		}
-	}
-	return free >= 0
+	return true
 }
 
 // takes reports whether a pod may be bound to a node now.
