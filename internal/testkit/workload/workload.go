@@ -24,6 +24,8 @@ type Shape struct {
 	OwnNamespaces bool
 	// Groups makes one pod of each node part of an atomic group that spans four nodes.
 	Groups bool
+	// OneNamespace puts all pods and PDBs into one namespace, as on a platform that has none.
+	OneNamespace bool
 }
 
 const (
@@ -76,6 +78,9 @@ func (s Shape) Case(seed uint64) golden.Case {
 	if s.OwnNamespaces {
 		separateApps(&c)
 	}
+	if s.OneNamespace {
+		joinNamespaces(&c)
+	}
 	if s.Groups {
 		groupFirstPods(&c, s.Pods)
 	}
@@ -88,6 +93,18 @@ func separateApps(c *golden.Case) {
 	}
 	for i := range c.PDBs {
 		c.PDBs[i].Namespace += "-" + c.PDBs[i].Selector.MatchLabels["app"]
+	}
+}
+
+// joinNamespaces moves each namespace into the name of the app, so that the PDBs cover the same pods as before.
+func joinNamespaces(c *golden.Case) {
+	for i, p := range c.Pods {
+		p.Labels["app"] += "-" + p.Namespace
+		c.Pods[i].Namespace = namespace(0)
+	}
+	for i, pdb := range c.PDBs {
+		pdb.Selector.MatchLabels["app"] += "-" + pdb.Namespace
+		c.PDBs[i].Namespace = namespace(0)
 	}
 }
 
