@@ -1,5 +1,5 @@
-// Dryrun decides on a preemption without a Cluster, over a DryRun of its own, as a plugin of a
-// scheduling framework does. It is the first route of docs/four-functions.md.
+// Dryrun is a whole scheduler on the four functions, without a Cluster. Copy cycle.go, state.go, preempt.go and wait.go,
+// and replace this file by your platform. docs/four-functions.md explains the code, and has its limits.
 package main
 
 import (
@@ -11,70 +11,67 @@ import (
 	"example.com/preemption"
 )
 
+const gpu = "example.com/gpu"
+
+// Each of three nodes runs a replica of a service whose PDB allows one eviction. Of three urgent pods, two share the room
+// of one victim, and the third stays pending.
+func main() {
+	serve := map[string]string{"app": "serve"}
+	pdbs := []pdb{{namespace: "lab", name: "serve", selector: preemption.Selector{MatchLabels: serve}, minAvailable: 2}}
+	var nodes []*preemption.Node
+	var pods []*preemption.Pod
+	for i, name := range []string{"a", "b", "c"} {
+		replica := pod("serve-"+name, name, 10, 4)
+		replica.Labels = serve
+		nodes = append(nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{gpu: 4}})
+		pods = append(pods, replica, pod(fmt.Sprint("urgent-", i), "", 100, 2))
+	}
+
+	now := time.Unix(0, 0)
+	bind := func(pod *preemption.Pod, node string) error {
+		fmt.Printf("second %d: bind %s to %s\n", now.Unix(), pod, node)
+		return nil
+	}
+	evict := func(victim *preemption.Pod) error {
+		fmt.Printf("second %d: evict %s\n", now.Unix(), victim)
+		return nil
+	}
+	hasEnded := func(p *preemption.Pod) bool { return !isLive(p) && !now.Before(p.TerminatesAt) }
+
+	s := scheduler{filter: fits, bind: bind, evict: evict}
+	for range 12 {
+		pods = slices.DeleteFunc(pods, hasEnded)
+		err := s.schedule(now, nodes, pods, pdbs)
+		if err != nil {
+			log.Print(err)
+		}
+		now = now.Add(5 * time.Second)
+	}
+
+	for _, p := range pods {
+		if p.NodeName == "" {
+			fmt.Println(p, "stays pending")
+		}
+	}
+}
+
+// fits checks cordons and resources. Add your other rules, and let them read others, not the node's real pods.
+func fits(pod *preemption.Pod, n *preemption.Node, others []*preemption.Pod) preemption.Status {
+	if n.Unschedulable {
+		return preemption.Status{Code: preemption.Unresolvable}
+	}
+	for resource, wanted := range pod.Requests {
+		free := n.Allocatable[resource]
+		for _, p := range others {
+			free -= p.Requests[resource]
+		}
+		if wanted > max(free, 0) {
+			return preemption.Status{Code: preemption.Unschedulable}
+		}
+	}
+	return preemption.Status{}
+}
+
 func pod(name, on string, priority int32, gpus int64) *preemption.Pod {
 	return &preemption.Pod{Namespace: "lab", Name: name, NodeName: on, Priority: priority, Requests: preemption.Resources{gpu: gpus}}
-}
-
-func main() {
-	batch, train := pod("batch", "b", 10, 4), pod("train", "", 100, 4)
-	nodes := []node{
-		{Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{pod("notebook", "a", 50, 4)}},
-		{Node: &preemption.Node{Name: "b", Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{batch}},
-	}
-	try := func(when string, p *preemption.Pod) {
-		outcome, c, err := preempt(p, time.Now(), nodes, nil)
-		switch {
-		case err != nil:
-			log.Fatal(err)
-		case c == nil:
-			fmt.Printf("%s: %s\n", when, outcome)
-		default:
-			fmt.Printf("%s: %s on %s, victims %v\n", when, outcome, c.Node.Name, c.Pods())
-		}
-	}
-
-	patient := pod("report", "", 100, 4)
-	patient.PreemptionPolicy = preemption.PreemptNever
-	try("with the policy Never", patient)
-	try("with a low priority", pod("test", "", 10, 4))
-	try("at first", train)
-
-	batch.Termination, train.NominatedNode, nodes[1].nominated = preemption.TerminatingByPreemption, "b", []*preemption.Pod{train}
-	try("while the victim terminates", train)
-
-	nodes[1].pods = nil
-	try("once it is gone", train)
-
-	burst()
-}
-
-// burst sends three pods to three nodes. Each node runs a replica of a service whose PDB allows one eviction. The first
-// two pods share the room of one victim, and the third stays pending.
-func burst() {
-	labels := map[string]string{"app": "serve"}
-	pdbs := []*preemption.PodDisruptionBudget{{Namespace: "lab", Name: "serve", Allowed: 1, Selector: &preemption.Selector{MatchLabels: labels}}}
-	var nodes []node
-	for _, name := range []string{"a", "b", "c"} {
-		replica := pod("serve-"+name, name, 10, 4)
-		replica.Labels = labels
-		nodes = append(nodes, node{Node: &preemption.Node{Name: name, Allocatable: preemption.Resources{gpu: 4}}, pods: []*preemption.Pod{replica}})
-	}
-	for i := range 3 {
-		urgent := pod(fmt.Sprint("urgent-", i), "", 100, 2)
-		outcome, c, err := preempt(urgent, time.Now(), nodes, pdbs)
-		if err != nil {
-			log.Fatal(err)
-		}
-		if outcome != preemption.OutcomePreempt {
-			fmt.Printf("%s: %s\n", urgent.Name, outcome)
-			continue
-		}
-		charge(pdbs, c.Pods())
-		for _, victim := range c.Pods() {
-			victim.Termination = preemption.TerminatingByPreemption
-		}
-		chosen := &nodes[slices.IndexFunc(nodes, func(n node) bool { return n.Node == c.Node })]
-		urgent.NominatedNode, chosen.nominated = chosen.Name, append(chosen.nominated, urgent)
-		fmt.Printf("%s: %s on %s, victims %v\n", urgent.Name, outcome, c.Node.Name, c.Pods())
-	}
 }

@@ -10,21 +10,22 @@ import (
 func Example() {
 	main()
 	// Output:
-	// with the policy Never: ineligible
-	// with a low priority: unhelpful
-	// at first: preempt on b, victims [lab/batch]
-	// while the victim terminates: waiting
-	// once it is gone: fits on b, victims []
-	// urgent-0: preempt on a, victims [lab/serve-a]
-	// urgent-1: preempt on a, victims [lab/serve-a]
-	// urgent-2: unhelpful
+	// second 0: evict lab/serve-a
+	// second 30: bind lab/urgent-0 to a
+	// second 30: bind lab/urgent-1 to a
+	// lab/urgent-2 stays pending
+}
+
+func passOver(nodes []*node) *pass {
+	return &pass{scheduler: &scheduler{filter: fits, arrived: map[podID]time.Time{}}, now: time.Now(), nodes: nodes}
 }
 
 func TestOnlyNewEvictionsOfCoveredPodsAreCharged(t *testing.T) {
 	labels := map[string]string{"app": "serve"}
 	pdb := &preemption.PodDisruptionBudget{Namespace: "lab", Allowed: 5, Selector: &preemption.Selector{MatchLabels: labels}}
 	covered := &preemption.Pod{Namespace: "lab", Name: "covered", Labels: labels}
-	charge([]*preemption.PodDisruptionBudget{pdb, {Namespace: "lab", Name: "without a selector"}}, []*preemption.Pod{
+	s := pass{pdbs: []*preemption.PodDisruptionBudget{pdb, {Namespace: "lab", Name: "without a selector"}}}
+	s.charge([]*preemption.Pod{
 		covered, covered,
 		{Namespace: "lab", Name: "unlabelled"},
 		{Namespace: "shop", Name: "elsewhere", Labels: labels},
@@ -39,15 +40,15 @@ func TestOnlyNewEvictionsOfCoveredPodsAreCharged(t *testing.T) {
 func TestFailedDryRunCostsOnlyItsNode(t *testing.T) {
 	one := preemption.Resources{gpu: 1}
 	twice, other := &preemption.Pod{Name: "twice", Priority: -1, Requests: one}, &preemption.Pod{Name: "other", Requests: one}
-	nodes := []node{
+	nodes := []*node{
 		{Node: &preemption.Node{Name: "a", Allocatable: one}, pods: []*preemption.Pod{twice, twice}},
 		{Node: &preemption.Node{Name: "b", Allocatable: one}, pods: []*preemption.Pod{other}},
 	}
 	pending := &preemption.Pod{Name: "pending", Priority: 1, Requests: one}
-	if _, best, err := preempt(pending, time.Now(), nodes, nil); err != nil || best.Node.Name != "b" {
+	if _, best, err := passOver(nodes).decide(pending); err != nil || best.Node.Name != "b" {
 		t.Errorf("the candidate is %v with error %v, want node b", best, err)
 	}
-	if _, _, err := preempt(pending, time.Now(), nodes[:1], nil); err == nil {
+	if _, _, err := passOver(nodes[:1]).decide(pending); err == nil {
 		t.Error("no node is a candidate, but the failure is not returned")
 	}
 }
@@ -56,23 +57,23 @@ func TestFailedDryRunCostsOnlyItsNode(t *testing.T) {
 func TestPodGoesToItsNominatedNode(t *testing.T) {
 	high, low := pod("high", "", 1000, 2), pod("low", "", 500, 4)
 	high.NominatedNode, low.NominatedNode = "b", "a"
-	nodes := []node{
+	nodes := []*node{
 		{Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 4}}, nominated: []*preemption.Pod{low}},
 		{Node: &preemption.Node{Name: "b", Allocatable: preemption.Resources{gpu: 2}}, nominated: []*preemption.Pod{high}},
 	}
-	if outcome, c, err := preempt(high, time.Now(), nodes, nil); err != nil || outcome != preemption.OutcomeFits || c.Node.Name != "b" {
+	if outcome, c, err := passOver(nodes).decide(high); err != nil || outcome != preemption.OutcomeFits || c.Node.Name != "b" {
 		t.Errorf("the outcome is %s with %+v and error %v, want a fit on b", outcome, c, err)
 	}
 }
 
 // One of the node's two GPUs has failed under a pod that cannot be evicted.
 func TestLostGPUMattersOnlyToPodsThatWantOne(t *testing.T) {
-	nodes := []node{{
+	nodes := []*node{{
 		Node: &preemption.Node{Name: "a", Allocatable: preemption.Resources{gpu: 1}},
 		pods: []*preemption.Pod{pod("train", "a", 1000, 2), pod("batch", "a", 0, 0)},
 	}}
 	for gpus, want := range []preemption.Outcome{preemption.OutcomeFits, preemption.OutcomeUnhelpful} {
-		if got, _, err := preempt(pod("web", "", 100, int64(gpus)), time.Now(), nodes, nil); err != nil || got != want {
+		if got, _, err := passOver(nodes).decide(pod("web", "", 100, int64(gpus))); err != nil || got != want {
 			t.Errorf("with %d GPUs the outcome is %s with error %v, want %s", gpus, got, err, want)
 		}
 	}
@@ -92,7 +93,7 @@ func TestPodsOnOtherNodesFreeNoRoom(t *testing.T) {
 		victims int
 	}{{1, true, 0}, {3, true, 1}, {4, false, 0}} {
 		pending := pod("train", "", 100, want.gpus)
-		c := preemption.NodeCase{Preemptor: pending, Node: a.Node, DryRun: a.dryRun(pending), Victims: []*preemption.Victim{job}}
+		c := preemption.NodeCase{Preemptor: pending, Node: a.Node, DryRun: preemption.FilterFunc(fits).DryRun(pending, a.Node, a.pods), Victims: []*preemption.Victim{job}}
 		s, err := preemption.SelectVictimsOnNode(c)
 		if err != nil || s.Status.Fits() != want.fits || len(s.Victims) != want.victims {
 			t.Errorf("the selection is %+v with error %v, want %+v", s, err, want)
