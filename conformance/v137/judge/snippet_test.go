@@ -1,0 +1,1 @@
+../../_judge/snippet_test.go
