@@ -68,16 +68,20 @@ func (s *scheduler) serve(status func(a action, pod string) int) {
 			a, pod := actionOf(r)
 			code, body = status(a, pod), fixture.PodOn("", pod, 0)
 		}
-		if code != http.StatusOK {
-			body = metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Code: int32(code)}
-		}
-		w := httptest.NewRecorder()
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(code)
-		err := json.NewEncoder(w).Encode(body)
-		return w.Result(), err
+		return respond(code, body)
 	})
 	s.name, s.clientset = v1.DefaultSchedulerName, kubernetes.NewForConfigOrDie(&rest.Config{Transport: server, QPS: -1})
+}
+
+func respond(code int, body any) (*http.Response, error) {
+	if code != http.StatusOK {
+		body = metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Code: int32(code)}
+	}
+	w := httptest.NewRecorder()
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(code)
+	err := json.NewEncoder(w).Encode(body)
+	return w.Result(), err
 }
 
 // runFor runs the scheduler's loop in a synctest bubble.
