@@ -29,6 +29,7 @@ func TestSavedAnswers(t *testing.T) {
 		"simulate":         reopen[explanation.Simulation],
 		"state-gated":      reopen[explanation.Explanation],
 		"state-queue":      reopen[explanation.List],
+		"unhelpful":        reopen[explanation.Explanation],
 		"wait":             reopen[explanation.Explanation],
 		"who":              reopen[explanation.History],
 	}
