@@ -26,6 +26,7 @@ func TestLiveSpelling(t *testing.T) {
 		object("scheduling.k8s.io/v1 PriorityClass", "x", "value: 1"),
 		object("policy/v1 PodDisruptionBudget", "x", "spec: {maxUnavailable: 1}"),
 		object("v1 LimitRange", "x", "spec: {limits: [{type: Container}]}"),
+		object("v1 PersistentVolumeClaim", "x", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi, iops: 300}, limits: {throughput: 9}}}"),
 		object("v1 ResourceQuota", "x", "spec: {hard: {requests.cpu: 9}}"),
 		object("autoscaling/v2 HorizontalPodAutoscaler", "x", "spec: {maxReplicas: 1, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: x}, "+
 			"metrics: [{type: Resource, resource: {name: memory, target: {type: Utilization, averageUtilization: 50}}}]}"),
@@ -35,6 +36,7 @@ func TestLiveSpelling(t *testing.T) {
 		{"Recreate", "RollingUpdate"}, {"Recreate", "recreate"}, {"Parallel", "parallel"}, {"OnDelete", "Ondelete"},
 		{"Always", "Never"}, {"Never", "never"}, {"Ready", "ready"}, {"Container", "container"}, {"Container", "example.com/image"},
 		{"requests.cpu", "request.cpu"}, {"requests.cpu", "requests.example.com/GPU"}, {"memory", "Memory"}, {"Utilization,", "utilization,"},
+		{"storage", "Storage"}, {"storage", "size"}, {"throughput", "Storage"},
 		{"apps/v1", "apps.k8s.io/v1"}, {"scheduling.k8s.io/v1", "scheduling.k8.io/v1"}, {"scheduling.k8s.io/v1", "scheduling.k8s.io/v2"},
 		{"scheduling.k8s.io/v1", "scheduling.k8s.io/v1beta1"}, {"policy/v1", "policy/v1beta1"}, {"autoscaling/v2", "autoscaling/v2beta2"},
 	} {
@@ -51,7 +53,7 @@ func TestLiveSpelling(t *testing.T) {
 			t.Errorf("%q: kubectl says %s, but the prediction is %s", change, applied.Output(), &out)
 		}
 	}
-	if refusals != 14 {
-		t.Errorf("the API server refused %d manifests, want 14", refusals)
+	if refusals != 16 {
+		t.Errorf("the API server refused %d manifests, want 16", refusals)
 	}
 }
