@@ -22,8 +22,8 @@ type scanner struct {
 	skip func(at place, line string)
 	// arrays reads a top-level JSON array as a list, as support bundles have them.
 	arrays bool
-	// repeatedKeys lets the last of repeated YAML keys win.
-	repeatedKeys bool
+	// validation decides on repeated YAML keys. With rejectNothing the last of them wins.
+	validation validation
 
 	in   *bufio.Reader
 	line int

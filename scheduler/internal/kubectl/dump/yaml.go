@@ -23,11 +23,11 @@ func (s *scanner) toJSON(text []byte) (data []byte, anchors bool, err error) {
 		text = append(text, '\n') // as kubectl does; a block scalar at the end keeps it
 	}
 	convert := yaml.YAMLToJSONStrict
-	if s.repeatedKeys {
+	if s.validation == rejectNothing {
 		convert = yaml.YAMLToJSON
 	}
 	if !isBlock(text) || bytes.IndexByte(text, '&') >= 0 && mayHaveAnchor.Match(text) {
-		tree := yamlTree{sizes: map[*yamlv3.Node]int{}, repeatedKeys: s.repeatedKeys}
+		tree := yamlTree{sizes: map[*yamlv3.Node]int{}, validation: s.validation}
 		if err := tree.check(text); err != nil {
 			return nil, false, err
 		}
@@ -36,7 +36,7 @@ func (s *scanner) toJSON(text []byte) (data []byte, anchors bool, err error) {
 	}
 	if data, err = convert(text); err != nil {
 		if m := alreadySet.FindStringSubmatch(err.Error()); m != nil {
-			return nil, false, repeatedKey(m[1])
+			return nil, false, repeatedYAMLKey(m[1], s.validation)
 		}
 		return nil, false, shortened(err)
 	}
@@ -54,6 +54,14 @@ func repeatedKey(key string) error {
 	return fmt.Errorf("duplicate key %.60q: remove the repeated key, or separate objects with a line of ---", key)
 }
 
+// repeatedYAMLKey mentions --validate=false only for a manifest, because that flag does not apply to dumps.
+func repeatedYAMLKey(key string, v validation) error {
+	if v == rejectUnknown {
+		return fmt.Errorf("%w; with --validate=false the last value counts", repeatedKey(key))
+	}
+	return repeatedKey(key)
+}
+
 // isBlock reports whether text is a block collection at the margin with ordinary line
 // breaks. Such a node extends to the end of the text.
 func isBlock(text []byte) bool {
@@ -68,8 +76,8 @@ func isBlock(text []byte) bool {
 
 // A yamlTree checks a document without expanding its aliases.
 type yamlTree struct {
-	sizes        map[*yamlv3.Node]int // of anchored nodes, expanded
-	repeatedKeys bool
+	sizes      map[*yamlv3.Node]int // of anchored nodes, expanded
+	validation validation
 }
 
 func (t yamlTree) check(text []byte) error {
@@ -89,9 +97,9 @@ func (t yamlTree) size(n *yamlv3.Node) (int, error) {
 	total := 1 + len(n.Value) + t.sizes[n.Alias]
 	keys := map[string]bool{}
 	for i, child := range n.Content {
-		if n.Kind == yamlv3.MappingNode && i%2 == 0 && child.Value != "<<" && !t.repeatedKeys {
+		if n.Kind == yamlv3.MappingNode && i%2 == 0 && child.Value != "<<" && t.validation != rejectNothing {
 			if keys[child.Value] {
-				return 0, repeatedKey(child.Value)
+				return 0, repeatedYAMLKey(child.Value, t.validation)
 			}
 			keys[child.Value] = true
 		}
