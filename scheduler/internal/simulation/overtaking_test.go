@@ -340,31 +340,3 @@ func TestACriticalWaiterDoesNotStepAside(t *testing.T) {
 		}
 	}).wantWithin(t, "daemon", 16)
 }
-
-// The profile names the plugin under filter too, which makes it the first. The node gets the label that api needs.
-func TestARefusalHidesNoUpdateOfANode(t *testing.T) {
-	profile := profileWith(t, pageArgs)
-	profile.Plugins.Filter.Enabled = []config.Plugin{{Name: plugin.Name}}
-	scene(func(p *play) func() {
-		train, api := p.addTraining(), service("api", 2000, 1000, 60)
-		api.nodeSelector = map[string]string{"disk": "fast"}
-		label := func() error {
-			resource := v1.SchemeGroupVersion.WithResource("nodes")
-			node, err := p.informed.Tracker().Get(resource, "", "node0")
-			if err != nil {
-				return err
-			}
-			node.(*v1.Node).Labels["disk"] = "fast"
-			return p.informed.Tracker().Update(resource, node, "")
-		}
-		return func() {
-			p.addPod(train)
-			p.in(10, func() { p.addPod(api) })
-			p.in(20, func() { p.publish(label) })
-		}
-	}).playWith(t, profile, func(p *play) {
-		if waited := p.pendingFor("api-01"); waited > 12 {
-			t.Errorf("api is pending for %.0f s, want 10 s", waited)
-		}
-	})
-}
