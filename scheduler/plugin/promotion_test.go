@@ -91,15 +91,21 @@ func TestARuleThatIsEmbeddedBesideThePluginRuns(t *testing.T) {
 				}
 				return embed(p.(*Plugin)), nil
 			})
-			p, state, info := pod("new", "", 100, 100, 0), framework.NewCycleState(), framework.NewNodeInfo()
-			info.SetNode(node("n1", 1000))
-			profile.RunPreFilterPlugins(t.Context(), state, p)
-			if status := profile.RunFilterPlugins(t.Context(), state, p, info); !strings.Contains(status.Message(), "quarantine") {
-				t.Errorf("the filters %v answer %v, want the program's refusal", profile.ListPlugins().Filter.Enabled, status)
-			}
-			if signature := string(profile.SignPod(t.Context(), p)); !strings.Contains(signature, "quarantine") {
-				t.Errorf("the signature %q lacks the program's part", signature)
-			}
+			wantQuarantine(t, profile)
 		})
+	}
+}
+
+// wantQuarantine checks that the profile runs the Filter and SignPod of a quarantine.
+func wantQuarantine(t *testing.T, profile framework.Framework) {
+	t.Helper()
+	p, state, info := pod("new", "", 100, 100, 0), framework.NewCycleState(), framework.NewNodeInfo()
+	info.SetNode(node("n1", 1000))
+	profile.RunPreFilterPlugins(t.Context(), state, p)
+	if status := profile.RunFilterPlugins(t.Context(), state, p, info); !strings.Contains(status.Message(), "quarantine") {
+		t.Errorf("the filters %v answer %v, want the program's refusal", profile.ListPlugins().Filter.Enabled, status)
+	}
+	if signature := string(profile.SignPod(t.Context(), p)); !strings.Contains(signature, "quarantine") {
+		t.Errorf("the signature %q lacks the program's part", signature)
 	}
 }
