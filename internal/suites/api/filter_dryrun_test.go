@@ -18,6 +18,7 @@ func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
 		return s
 	}
 	n, pending := &preemption.Node{Name: "a"}, &preemption.Pod{Name: "pending", Priority: 100}
+	nominee := &preemption.Pod{Name: "nominee", Priority: 100}
 	var pods []*preemption.Pod
 	var victims []*preemption.Victim
 	for i := range int32(10) {
@@ -39,15 +40,20 @@ func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
 		{"no function", nil, pending, n, pods, "the function is nil"},
 		{"no preemptor", tenPods, nil, n, pods, "the preemptor is nil"},
 		{"a nil pod", tenPods, pending, n, lastIs(nil), "pods[9] is nil"},
-		{"no node", tenPods, pending, nil, pods, "not of this node"},
-		{"another node", tenPods, pending, &preemption.Node{Name: "b"}, pods, "not of this node"},
+		{"no node", tenPods, pending, nil, pods, "the node is nil"},
+		{"another node", tenPods, pending, &preemption.Node{Name: "b"}, pods, "of another case"},
+		{"another preemptor", tenPods, nominee, n, pods, "of another case"},
+		{"the preemptor among the pods", tenPods, pending, n, lastIs(pending), "/pending: the pod is not bound"},
+		{"a nominee among them", tenPods, pending, n, lastIs(nominee), "/nominee: the pod is not bound"},
+		{"a pod of another node", tenPods, pending, n, lastIs(&preemption.Pod{NodeName: "b"}), "the pod is not bound"},
+		{"a repeated pod", tenPods, pending, n, lastIs(pods[0]), "/pod-0: the pod is in the dry run twice"},
 		{"a missing victim", tenPods, pending, n, pods[:9], "node a: select victims /pod-9: the victim is missing"},
 		{"a clone", tenPods, pending, n, lastIs(pods[9].Clone()), "/pod-9: the victim is missing"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			run := func() preemption.DryRun { return tt.filter.DryRun(tt.preemptor, tt.node, tt.pods) }
 			caseOf := func(monotone bool) preemption.NodeCase {
-				return preemption.NodeCase{Preemptor: pending, Node: n, Victims: victims, Monotone: monotone, DryRun: run()}
+				return preemption.NodeCase{Preemptor: pending, Node: n, Victims: victims, Nominated: []*preemption.Pod{nominee}, Monotone: monotone, DryRun: run()}
 			}
 			errs := map[string]error{}
 			_, errs["the reprieve"] = preemption.SelectVictimsOnNode(caseOf(false))
@@ -62,6 +68,14 @@ func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
 				}
 			}
 		})
+	}
+	nowhere := []*preemption.Victim{preemption.NewPodVictim(pods[0], nil)}
+	_, err := preemption.SelectVictimsOnNode(preemption.NodeCase{Preemptor: pending, Node: n, Victims: nowhere, DryRun: tenPods.DryRun(pending, n, pods)})
+	if !strings.Contains(fmt.Sprint(err), "the victim's node is nil") {
+		t.Errorf("a victim without a node gives the error %v", err)
+	}
+	if _, err := preemption.FitsWithNominated(pending, nil, tenPods.DryRun(pending, n, pods), []*preemption.Pod{nominee}); err == nil {
+		t.Error("without a node, the nominees are silently ignored")
 	}
 	if tenPods.DryRun(pending, n, pods).Add(nil, n) == nil {
 		t.Error("a nil pod can be added")
