@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -16,6 +15,7 @@ var errDenied = errors.New("the eviction is denied")
 
 const (
 	denialLasts  = 10 * time.Minute
+	chargeLasts  = 2 * time.Minute // by then your pods have to show whether a failed eviction took effect
 	defaultGrace = 30 * time.Second
 )
 
@@ -25,13 +25,9 @@ type scheduler struct {
 	bind   func(pod *preemption.Pod, node string) error
 	evict  func(victim *preemption.Pod) error
 
-	arrived map[podID]time.Time // when each pending pod was first seen
-	denied  map[podID]time.Time // when a pod's eviction was denied
+	histories   map[podID]*history
+	nominations int // so far
 }
-
-type podID struct{ namespace, name, uid string }
-
-func idOf(p *preemption.Pod) podID { return podID{p.Namespace, p.Name, p.UID} }
 
 // schedule makes one pass. Call it after each change and every few seconds, with all pods that have not ended, the
 // oldest first. It goes on after a failure, and returns all errors for your log.
@@ -41,7 +37,6 @@ func idOf(p *preemption.Pod) podID { return podID{p.Namespace, p.Name, p.UID} }
 func (s *scheduler) schedule(now time.Time, nodes []*preemption.Node, pods []*preemption.Pod, pdbs []pdb) error {
 	pending := only(pods, func(p *preemption.Pod) bool { return p.NodeName == "" && isLive(p) })
 	slices.SortStableFunc(pending, func(a, b *preemption.Pod) int { return cmp.Compare(b.Priority, a.Priority) })
-	s.updateMemory(now, pending)
 
 	current := s.newPass(now, nodes, pods)
 	failures := []error{current.countPDBs(pdbs, pods)}
@@ -57,6 +52,7 @@ func (s *scheduler) schedule(now time.Time, nodes []*preemption.Node, pods []*pr
 // try decides for one pod, and records that before the next is tried. A lower nominee whose room it takes notices that
 // at its own turn.
 func (s *pass) try(pod *preemption.Pod) error {
+	s.remember(pod) // its waits count from its first try
 	outcome, chosen, err := s.decide(pod)
 	if err != nil {
 		return err
@@ -69,8 +65,7 @@ func (s *pass) try(pod *preemption.Pod) error {
 	if outcome == preemption.OutcomeFits {
 		return s.start(pod, s.byName[chosen.Node.Name])
 	}
-	s.charge(chosen.Pods()) // a request that times out may still have evicted its pod
-	return s.evictAll(chosen.Pods())
+	return s.evictAll(only(chosen.Pods(), isLive))
 }
 
 func (s *pass) start(pod *preemption.Pod, n *node) error {
@@ -84,33 +79,26 @@ func (s *pass) start(pod *preemption.Pod, n *node) error {
 	return nil
 }
 
-// evictAll stops at a denial, because the other victims would go in vain. The next pass repeats any other failed request.
+// evictAll stops at a denial, because the other victims would go in vain. For the same reason it begins with those that
+// have been denied before. The next pass repeats any other failed request.
 func (s *pass) evictAll(victims []*preemption.Pod) (failures error) {
-	for _, victim := range only(victims, isLive) {
+	slices.SortStableFunc(victims, func(a, b *preemption.Pod) int { return s.recall(b).sparedUntil.Compare(s.recall(a).sparedUntil) })
+	for _, victim := range victims {
 		err := s.evict(victim)
-		if err == nil {
-			victim.Termination = preemption.TerminatingByPreemption
-			victim.TerminatesAt = s.now.Add(cmp.Or(victim.GracePeriod, defaultGrace))
-			continue
+		if err != nil {
+			failures = errors.Join(failures, fmt.Errorf("evicting %s: %w", victim, err))
 		}
-		failures = errors.Join(failures, fmt.Errorf("evicting %s: %w", victim, err))
 		if errors.Is(err, errDenied) {
-			s.denied[idOf(victim)] = s.now
+			s.remember(victim).sparedUntil = s.now.Add(denialLasts)
 			break
 		}
+		s.charge(victim)
+		if err != nil {
+			s.remember(victim).chargedUntil = s.now.Add(chargeLasts)
+			continue
+		}
+		victim.Termination = preemption.TerminatingByPreemption
+		victim.TerminatesAt = s.now.Add(cmp.Or(victim.GracePeriod, defaultGrace))
 	}
 	return failures
-}
-
-// updateMemory notes new pending pods, and forgets old denials and the pods that are no longer pending.
-func (s *scheduler) updateMemory(now time.Time, pending []*preemption.Pod) {
-	arrived := make(map[podID]time.Time)
-	for _, p := range pending {
-		arrived[idOf(p)] = cmp.Or(s.arrived[idOf(p)], now)
-	}
-	s.arrived = arrived
-	if s.denied == nil {
-		s.denied = make(map[podID]time.Time)
-	}
-	maps.DeleteFunc(s.denied, func(_ podID, at time.Time) bool { return now.Sub(at) >= denialLasts })
 }

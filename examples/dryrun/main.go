@@ -1,4 +1,4 @@
-// Dryrun is a whole scheduler on the four functions, without a Cluster. Copy cycle.go, state.go, preempt.go and wait.go,
+// Dryrun is a whole scheduler on the four functions, without a Cluster. Start reading at cycle.go. Copy the folder,
 // and replace this file by your platform. docs/four-functions.md explains the code, and has its limits.
 package main
 
@@ -55,7 +55,8 @@ func main() {
 	}
 }
 
-// fits checks cordons and resources. Add your other rules, and let them read others, not the node's real pods.
+// fits checks cordons and resources. Add your other rules, and let them read others, not the node's real pods. A rule
+// such as anti-affinity has to hold both ways, so check the others' rules against the pod too.
 func fits(pod *preemption.Pod, n *preemption.Node, others []*preemption.Pod) preemption.Status {
 	if n.Unschedulable {
 		return preemption.Status{Code: preemption.Unresolvable}

@@ -17,7 +17,7 @@ func Example() {
 }
 
 func passOver(nodes []*node) *pass {
-	return &pass{scheduler: &scheduler{filter: fits, arrived: map[podID]time.Time{}}, now: time.Now(), nodes: nodes}
+	return &pass{scheduler: &scheduler{filter: fits, histories: map[podID]*history{}}, now: time.Now(), nodes: nodes}
 }
 
 func TestOnlyNewEvictionsOfCoveredPodsAreCharged(t *testing.T) {
@@ -25,12 +25,14 @@ func TestOnlyNewEvictionsOfCoveredPodsAreCharged(t *testing.T) {
 	pdb := &preemption.PodDisruptionBudget{Namespace: "lab", Allowed: 5, Selector: &preemption.Selector{MatchLabels: labels}}
 	covered := &preemption.Pod{Namespace: "lab", Name: "covered", Labels: labels}
 	s := pass{pdbs: []*preemption.PodDisruptionBudget{pdb, {Namespace: "lab", Name: "without a selector"}}}
-	s.charge([]*preemption.Pod{
+	for _, p := range []*preemption.Pod{
 		covered, covered,
 		{Namespace: "lab", Name: "unlabelled"},
 		{Namespace: "shop", Name: "elsewhere", Labels: labels},
 		{Namespace: "lab", Name: "leaving", Labels: labels, Termination: preemption.TerminatingOther},
-	})
+	} {
+		s.charge(p)
+	}
 	if pdb.Allowed != 4 || len(pdb.Disrupted) != 1 {
 		t.Errorf("the PDB allows %d and lists %v, want one charge", pdb.Allowed, pdb.Disrupted)
 	}

@@ -16,7 +16,7 @@ import (
 func TestALeftOutStepIsNoticed(t *testing.T) {
 	size.FullOnly(t)
 	for _, tt := range []struct{ name, file, step, instead string }{
-		{"the charge", "cycle.go", "s.charge(chosen.Pods())", ""},
+		{"the charge", "cycle.go", "s.charge(victim)", ""},
 		{"the clearing of a nomination", "cycle.go", `s.nominate(pod, "") //`, "//"},
 		{"the rule for stuck pods", "preempt.go", "s.now.Sub(p.TerminatesAt) > stuckAfter", "false"},
 	} {
