@@ -57,7 +57,7 @@ func TestRecipeForDRADevices(t *testing.T) {
 	}
 }
 
-// The example of docs/four-functions.md: a terminating victim of 8 CPUs makes room for two pods of 4, not three.
+// A terminating victim of 8 CPUs makes room for two pods of 4, not three.
 func TestRecipeForABurst(t *testing.T) {
 	node := &preemption.Node{Name: "n"}
 	batch := &preemption.Pod{Name: "batch", Priority: 100, Object: 8}
