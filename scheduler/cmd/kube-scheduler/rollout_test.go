@@ -2,12 +2,14 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption/kube/stable/ledger"
 )
@@ -36,8 +38,18 @@ spec:
 // A strategy is a Deployment's maxSurge and maxUnavailable.
 type strategy struct{ surge, unavailable int }
 
+// A rollout is what has happened in a restart of web.
+type rollout struct {
+	victims int
+	// surge is the most extra pods that web has had, without the terminating ones. It can exceed maxSurge, because
+	// the new ReplicaSet may create pods before the old one has deleted any.
+	surge int
+	// slippedIn counts the lower pods that were bound to a node while a pod of web stepped aside there for another.
+	slippedIn int
+}
+
 // A service of twelve pods is restarted on six full nodes, which it shares with twelve pods of a lower priority.
-// Only its surge needs victims. The log has the figures of docs/policies.md.
+// Only its surge needs victims, and the price of stepping aside (rule 6 in docs/policies.md) may add some.
 func TestRolloutEvictsOnlyForItsSurge(t *testing.T) {
 	for name, s := range map[string]strategy{"default": {3, 3}, "surge of one": {1, 0}, "no surge": {0, 3}} {
 		t.Run(name, func(t *testing.T) {
@@ -47,18 +59,17 @@ func TestRolloutEvictsOnlyForItsSurge(t *testing.T) {
 			for i := range rolloutReplicas / 2 {
 				c.node(fmt.Sprint("n", i), 8)
 			}
-			with := c.victimsOfRestart(s, sample(t, "# waitForTerminating", "waitForTerminating"))
-			without := c.victimsOfRestart(s, sample(t))
-			t.Logf("%s: %d victims with waitForTerminating, and %d without", name, with, without)
-			// Two controllers race, so now and then a new pod is created just before an old one is deleted.
-			if with > s.surge+1 || without <= s.surge+1 {
-				t.Errorf("want at most %d with the argument, and more without", s.surge+1)
+			with := c.restart(s, sample(t, "# waitForTerminating", "waitForTerminating"))
+			without := c.restart(s, sample(t))
+			t.Logf("%s: %+v with waitForTerminating, and %+v without", name, with, without)
+			if most := with.surge + with.slippedIn; with.victims > most || without.victims <= most {
+				t.Errorf("want at most %d victims with the argument, and more without", most)
 			}
 		})
 	}
 }
 
-func (c *cluster) victimsOfRestart(s strategy, config string) int {
+func (c *cluster) restart(s strategy, config string) rollout {
 	scheduler := c.start("", config, "--leader-elect=false")
 	defer scheduler.Stop()
 	victims := map[string]bool{}
@@ -82,12 +93,88 @@ func (c *cluster) victimsOfRestart(s strategy, config string) int {
 		awaitReplicas(d.name, nil)
 	}
 	old, began := c.names("web", running), time.Now()
+	stopWatching := c.watchRollout()
 	c.Kubectl(c.t, "", "rollout", "restart", "deployment/web")
 	awaitReplicas("web", old)
 	c.t.Logf("%+v: the rollout takes %.0f s", s, time.Since(began).Seconds())
 	awaitReplicas("batch", nil)
-	return len(victims)
+	seen := stopWatching()
+	seen.victims = len(victims)
+	return seen
 }
+
+// watchRollout follows the pods until the returned function is called. Polling would miss a pod that steps aside for a
+// few milliseconds.
+func (c *cluster) watchRollout() (stop func() rollout) {
+	pods := c.client.CoreV1().Pods(namespace)
+	list, err := pods.List(c.t.Context(), metav1.ListOptions{})
+	c.check(err)
+	o := observer{live: map[string]*v1.Pod{}, asideOn: map[string]string{}}
+	for _, pod := range list.Items {
+		o.observe(&pod)
+	}
+	events, err := pods.Watch(c.t.Context(), metav1.ListOptions{ResourceVersion: list.ResourceVersion})
+	c.check(err)
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		for event := range events.ResultChan() {
+			// A watch that fails can only make the test stricter.
+			if pod, ok := event.Object.(*v1.Pod); ok {
+				o.observe(pod)
+			}
+		}
+	}()
+	return func() rollout {
+		events.Stop()
+		<-ended
+		return o.seen
+	}
+}
+
+// An observer reads a rollout from the updates of its pods, in their order.
+type observer struct {
+	live    map[string]*v1.Pod // by name, without the terminating pods
+	asideOn map[string]string  // the node on which a pod of web steps aside, by the pod's name
+	seen    rollout
+}
+
+func (o *observer) observe(pod *v1.Pod) {
+	before := o.live[pod.Name]
+	if pod.DeletionTimestamp != nil {
+		delete(o.live, pod.Name)
+		return
+	}
+	o.live[pod.Name] = pod
+	o.seen.surge = max(o.seen.surge, o.count(isWeb)-rolloutReplicas)
+	if before == nil || before.Spec.NodeName != "" {
+		return
+	}
+
+	former := before.Status.NominatedNodeName
+	waitsThere := func(p *v1.Pod) bool { return isWeb(p) && p.Spec.NodeName == "" && p.Status.NominatedNodeName == former }
+	switch {
+	case !isWeb(pod):
+		if slices.Contains(slices.Collect(maps.Values(o.asideOn)), pod.Spec.NodeName) {
+			o.seen.slippedIn++
+		}
+	case pod.Spec.NodeName != "" || pod.Status.NominatedNodeName != "":
+		delete(o.asideOn, pod.Name)
+	case former != "" && o.count(waitsThere) > 0:
+		o.asideOn[pod.Name] = former
+	}
+}
+
+func (o *observer) count(matches func(*v1.Pod) bool) (n int) {
+	for _, pod := range o.live {
+		if matches(pod) {
+			n++
+		}
+	}
+	return n
+}
+
+func isWeb(pod *v1.Pod) bool { return pod.Labels["app"] == "web" }
 
 // actAsKubelet starts a bound pod at once, and lets a terminating one use its whole grace period.
 func (c *cluster) actAsKubelet(pod v1.Pod) {
