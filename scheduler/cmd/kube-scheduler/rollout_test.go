@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -44,7 +43,8 @@ type rollout struct {
 	// surge is the most extra pods that web has had, without the terminating ones. It can exceed maxSurge, because
 	// the new ReplicaSet may create pods before the old one has deleted any.
 	surge int
-	// slippedIn counts the lower pods that were bound to a node while a pod of web stepped aside there for another.
+	// slippedIn counts the lower pods that were bound while a pod of web stepped aside for another. That can be on any
+	// node, because a third nominee may move into the unreserved room and leave its own.
 	slippedIn int
 }
 
@@ -109,7 +109,7 @@ func (c *cluster) watchRollout() (stop func() rollout) {
 	pods := c.client.CoreV1().Pods(namespace)
 	list, err := pods.List(c.t.Context(), metav1.ListOptions{})
 	c.check(err)
-	o := observer{live: map[string]*v1.Pod{}, asideOn: map[string]string{}}
+	o := observer{live: map[string]*v1.Pod{}, aside: map[string]bool{}}
 	for _, pod := range list.Items {
 		o.observe(&pod)
 	}
@@ -134,9 +134,9 @@ func (c *cluster) watchRollout() (stop func() rollout) {
 
 // An observer reads a rollout from the updates of its pods, in their order.
 type observer struct {
-	live    map[string]*v1.Pod // by name, without the terminating pods
-	asideOn map[string]string  // the node on which a pod of web steps aside, by the pod's name
-	seen    rollout
+	live  map[string]*v1.Pod // by name, without the terminating pods
+	aside map[string]bool    // the names of the pods of web that are stepping aside
+	seen  rollout
 }
 
 func (o *observer) observe(pod *v1.Pod) {
@@ -155,13 +155,13 @@ func (o *observer) observe(pod *v1.Pod) {
 	waitsThere := func(p *v1.Pod) bool { return isWeb(p) && p.Spec.NodeName == "" && p.Status.NominatedNodeName == former }
 	switch {
 	case !isWeb(pod):
-		if slices.Contains(slices.Collect(maps.Values(o.asideOn)), pod.Spec.NodeName) {
+		if pod.Spec.NodeName != "" && len(o.aside) > 0 {
 			o.seen.slippedIn++
 		}
 	case pod.Spec.NodeName != "" || pod.Status.NominatedNodeName != "":
-		delete(o.asideOn, pod.Name)
+		delete(o.aside, pod.Name)
 	case former != "" && o.count(waitsThere) > 0:
-		o.asideOn[pod.Name] = former
+		o.aside[pod.Name] = true
 	}
 }
 
