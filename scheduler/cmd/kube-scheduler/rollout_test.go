@@ -49,7 +49,7 @@ type rollout struct {
 }
 
 // A service of twelve pods is restarted on six full nodes, which it shares with twelve pods of a lower priority.
-// Only its surge needs victims, and the price of stepping aside (rule 6 in docs/policies.md) may add some.
+// Only its surge needs victims, and the price of stepping aside (rule 6 in docs/waiting.md) may add some.
 func TestRolloutEvictsOnlyForItsSurge(t *testing.T) {
 	for name, s := range map[string]strategy{"default": {3, 3}, "surge of one": {1, 0}, "no surge": {0, 3}} {
 		t.Run(name, func(t *testing.T) {
