@@ -68,6 +68,26 @@ func TestPodGoesToItsNominatedNode(t *testing.T) {
 	}
 }
 
+// A pod that returns under its old name has another UID, so it is not spared for its predecessor's denial.
+func TestARecreatedPodHasNoHistory(t *testing.T) {
+	nodes := []*preemption.Node{{Name: "a", Allocatable: preemption.Resources{gpu: 1}}}
+	first, second, urgent := pod("db-0", "a", 1, 1), pod("db-0", "a", 1, 1), pod("urgent", "", 100, 1)
+	first.UID, second.UID = "first", "second"
+	s := scheduler{filter: fits, evict: func(victim *preemption.Pod) error {
+		if victim == first {
+			return errDenied
+		}
+		return nil
+	}}
+	now := time.Unix(0, 0)
+	if err := s.schedule(now, nodes, []*preemption.Pod{first, urgent}, nil); err == nil {
+		t.Fatal("the denial is not reported")
+	}
+	if err := s.schedule(now.Add(time.Second), nodes, []*preemption.Pod{second, urgent}, nil); err != nil || isLive(second) {
+		t.Errorf("the new pod is not evicted, and the error is %v", err)
+	}
+}
+
 // One of the node's two GPUs has failed under a pod that cannot be evicted.
 func TestLostGPUMattersOnlyToPodsThatWantOne(t *testing.T) {
 	nodes := []*node{{
