@@ -11,7 +11,7 @@ import (
 	"example.com/preemption/internal/testkit/workload"
 )
 
-// BenchmarkSnippet times the README's first snippet beside kube-scheduler, for the plain pod of BenchmarkProductionPods.
+// BenchmarkSnippet times the README's fits and choose beside kube-scheduler, for the plain pod of BenchmarkProductionPods.
 func BenchmarkSnippet(b *testing.B) {
 	c, plain := workload.Production(5000, seed), workload.ProductionPods()[0]
 	theirs, _ := timeSampled(b, &c, plain)
@@ -38,15 +38,6 @@ func BenchmarkSnippet(b *testing.B) {
 
 // The rest is the snippet, because a main package cannot be imported. The suite docs checks that it is the same.
 
-const release = preemption.Release137 // set this to your cluster's version
-
-type node struct { // your own type
-	*preemption.Node
-	pods      []*preemption.Pod    // all that are bound, until they are gone
-	victims   []*preemption.Victim // NewPodVictim for each pod, or NewGroupVictim for a job that goes whole
-	nominated []*preemption.Pod    // earlier preemptors that wait for room here
-}
-
 // fits says whether a pod fits on a node beside the others. Add your own rules, such as taints.
 func fits(pod *preemption.Pod, n *preemption.Node, others []*preemption.Pod) preemption.Status {
 	for resource, wanted := range pod.Requests {
@@ -59,6 +50,15 @@ func fits(pod *preemption.Pod, n *preemption.Node, others []*preemption.Pod) pre
 		}
 	}
 	return preemption.Status{}
+}
+
+const release = preemption.Release137 // set this to your cluster's version
+
+type node struct { // your own type
+	*preemption.Node
+	pods      []*preemption.Pod    // all that are bound, until they are gone
+	victims   []*preemption.Victim // NewPodVictim for each pod, or NewGroupVictim for a job that goes whole
+	nominated []*preemption.Pod    // earlier preemptors that wait for room here
 }
 
 // choose returns the node and the victims for a pod that fits nowhere, or nil if no eviction helps.
