@@ -9,14 +9,19 @@ import (
 	"example.com/preemption"
 )
 
-// The node takes ten pods. With Monotone, the selection never removes the most important one, which is pod-9.
-func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
-	var tenPods preemption.FilterFunc = func(_ *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) (s preemption.Status) {
-		if len(pods) >= 10 {
+// atMostPods lets a node hold no more pods than the limit.
+func atMostPods(limit int) preemption.FilterFunc {
+	return func(_ *preemption.Pod, _ *preemption.Node, pods []*preemption.Pod) (s preemption.Status) {
+		if len(pods) >= limit {
 			s.Code = preemption.Unschedulable
 		}
 		return s
 	}
+}
+
+// The node takes ten pods. With Monotone, the selection never removes the most important one, which is pod-9.
+func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
+	tenPods := atMostPods(10)
 	n, pending := &preemption.Node{Name: "a"}, &preemption.Pod{Name: "pending", Priority: 100}
 	nominee := &preemption.Pod{Name: "nominee", Priority: 100}
 	var pods []*preemption.Pod
@@ -37,9 +42,11 @@ func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
 	}{
 		{"no mistake", tenPods, pending, n, pods, "<nil>"},
 		{"a copy of the node is none either", tenPods, pending, &preemption.Node{Name: "a"}, pods, "<nil>"},
+		{"nor is a clone of the preemptor", tenPods, pending.Clone(), n, pods, "<nil>"},
 		{"no function", nil, pending, n, pods, "the function is nil"},
 		{"no preemptor", tenPods, nil, n, pods, "the preemptor is nil"},
 		{"a nil pod", tenPods, pending, n, lastIs(nil), "pods[9] is nil"},
+		{"a nil first pod", tenPods, pending, n, append([]*preemption.Pod{nil}, pods[1:]...), "pods[0] is nil"},
 		{"no node", tenPods, pending, nil, pods, "the node is nil"},
 		{"another node", tenPods, pending, &preemption.Node{Name: "b"}, pods, "of another case"},
 		{"another preemptor", tenPods, nominee, n, pods, "of another case"},
@@ -79,5 +86,33 @@ func TestMistakesWithTheDryRunOfAFilterFunc(t *testing.T) {
 	}
 	if tenPods.DryRun(pending, n, pods).Add(nil, n) == nil {
 		t.Error("a nil pod can be added")
+	}
+}
+
+// The dry run lacks the last member of a job. With Monotone the job is never removed, so no later step would notice that.
+func TestAMissingMemberOfAGroupIsAnError(t *testing.T) {
+	for _, job := range []struct {
+		members  int
+		priority int32
+	}{{2, 50}, {101, 200}} {
+		n, pending := &preemption.Node{Name: "a"}, &preemption.Pod{Name: "pending", Priority: 100}
+		var pods, members []*preemption.Pod
+		var victims []*preemption.Victim
+		for i := range 9 {
+			pods = append(pods, &preemption.Pod{Name: fmt.Sprint("batch-", i), NodeName: "a", Priority: 1})
+			victims = append(victims, preemption.NewPodVictim(pods[i], n))
+		}
+		for i := range job.members {
+			members = append(members, &preemption.Pod{Name: fmt.Sprintf("job-%03d", i), NodeName: "a", Priority: job.priority})
+		}
+		group := preemption.NewGroupVictim("job", members, slices.Repeat([]*preemption.Node{n}, job.members))
+		pods = append(pods, group.Pods[:job.members-1]...)
+		_, err := preemption.SelectVictimsOnNode(preemption.NodeCase{
+			Preemptor: pending, Node: n, Victims: append(victims, group), Monotone: true,
+			AnyPriority: true, Eligible: preemption.EligibleIfAll(), DryRun: atMostPods(len(pods)).DryRun(pending, n, pods),
+		})
+		if !strings.Contains(fmt.Sprint(err), "the victim is missing") {
+			t.Errorf("a group of %d gives the error %v", job.members, err)
+		}
 	}
 }

@@ -52,6 +52,24 @@ func ending(p *preemption.Pod, second int) *preemption.Pod {
 	return p
 }
 
+// evicted returns a copy of a pod that a preemption has deleted. It is due 20 seconds after noon.
+func evicted(p *preemption.Pod) *preemption.Pod {
+	p = ending(p, 20)
+	p.Termination = preemption.TerminatingByPreemption
+	return p
+}
+
+// nominated returns a copy of a pending pod that is nominated to a node.
+func nominated(p *preemption.Pod, node string) *preemption.Pod {
+	p = p.Clone()
+	p.NominatedNode = node
+	return p
+}
+
+func clusterOf(nodes []*preemption.Node, pods ...*preemption.Pod) *preemption.Cluster {
+	return must(preemption.NewCluster(preemption.ClusterState{Nodes: nodes, Pods: pods}))
+}
+
 // gates is a filter that refuses nothing. It reports the pods of one app as gated, as the filters of the module scheduler do.
 type gates struct{ app string }
 
