@@ -132,3 +132,17 @@ func TestLargestPartOfAGangTakesTheNomineesPlace(t *testing.T) {
 		want(t, "exact", r.Exact, members <= 5)
 	}
 }
+
+// A nominee would take two of the four GPUs that one victim frees on a2. Only on a3 does one victim suffice for both members.
+func TestUnequalMembersLeaveRoomForHigherNominees(t *testing.T) {
+	nodes := machines("a1", "a2", "a3")
+	c := cluster(t, state{Nodes: nodes, Pods: slices.Concat(
+		pods(4, "web", "", "a1", 3, gpus(2)),
+		onEach(nodes[1:], 2, "", 1, gpus(4)),
+		list(nominee("first", "", "a1", 1000, gpus(6)), nominee("second", "", "a2", 1000, gpus(2))),
+	)})
+	g := gang("job", 100, pod("worker", "", "", 100, gpus(2)), pod("launcher", "", "", 100, gpus(1)))
+	r := askGang(t, byDefault, c, g, preemption.BestPlacement{})
+	want(t, "nodes", nodesOf(r.Assignments), "a3 a3")
+	want(t, "victims", len(r.Delete), 1)
+}
