@@ -5,6 +5,7 @@
 package api_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -108,5 +109,33 @@ func TestNoTraceAllocatesNothing(t *testing.T) {
 	none, empty := testing.AllocsPerRun(100, tracedSelection(t, &asked, nil)), testing.AllocsPerRun(100, tracedSelection(t, &asked, &preemption.Trace{}))
 	if none > empty {
 		t.Errorf("%v allocations without a trace, %v with an empty one", none, empty)
+	}
+}
+
+// Four of five zones have 600 noisy pods each. To list them by node would take most of the decision's time.
+func TestConflictsInAZoneThatCannotBeClearedAreNotListed(t *testing.T) {
+	var s preemption.ClusterState
+	for n := range 1000 {
+		name, zone := fmt.Sprint("n", n), n%5
+		s.Nodes = append(s.Nodes, &preemption.Node{
+			Name: name, Labels: map[string]string{"zone": fmt.Sprint(zone)}, Allocatable: preemption.Resources{preemption.CPU: 3, preemption.PodCount: 110},
+		})
+		for i := range 3 {
+			p := oneCPU(fmt.Sprint(name, "-", i), 0)
+			p.NodeName = name
+			if zone > 0 {
+				p.Labels = map[string]string{"app": "noisy"}
+			}
+			s.Pods = append(s.Pods, p)
+		}
+	}
+	c, urgent := fixture.NewCluster(t, s), avoidingNoise(preemption.Resources{preemption.CPU: 1})
+	allocations := testing.AllocsPerRun(10, func() {
+		if r, err := new(preemption.Evaluator).Preempt(t.Context(), c, urgent); err != nil || len(r.Delete) != 1 {
+			t.Fatalf("the result is %v with the error %v, want one victim", r, err)
+		}
+	})
+	if allocations > 400 {
+		t.Errorf("a decision allocates %.0f times, want at most 400", allocations)
 	}
 }
