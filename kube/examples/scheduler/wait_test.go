@@ -2,11 +2,15 @@ package main
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube/internal/fixture"
@@ -65,4 +69,78 @@ func TestNobodyWaitsByDefaultForAPodThatIsDue(t *testing.T) {
 	if got := s.planFor(t, "urgent").summary(); got != "preempt a [default/batch]" {
 		t.Errorf("%s, want the batch pod evicted", got)
 	}
+}
+
+func endingIn(grace time.Duration, pod *v1.Pod) *v1.Pod {
+	pod = pod.DeepCopy()
+	pod.DeletionTimestamp = &metav1.Time{Time: time.Now().Add(grace)}
+	return pod
+}
+
+func createdNow(pod *v1.Pod) *v1.Pod {
+	pod.CreationTimestamp = metav1.Now()
+	return pod
+}
+
+// newRollout has so many pods of web each wait for an old pod, which takes a minute to stop.
+func newRollout(t *testing.T, waiters int) *store {
+	s := newStore(t)
+	s.patience = time.Minute
+	for i, pod := range pendingReplicas("web", waiters, 9, "5") {
+		node := fmt.Sprint("n", i)
+		s.tracker.OnAdd(fixture.NodeWith(node, "cpu", "5", "pods", "9"), false)
+		s.put(endingIn(time.Minute, fixture.PodOn(node, "old-"+node, 9, "cpu", "5")), createdNow(pod))
+	}
+	return s
+}
+
+// 100 pods wait for their old ones. Then one of their requests in 20 times out, and a low pod arrives that fits.
+func TestWaitersStarveNobodyWhileSomeRequestsTimeOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRollout(t, 100)
+		s.runFor(t, 10*time.Second)
+		random := rand.New(rand.NewPCG(1, 1))
+		s.status = func(_ action, pod string) int {
+			if !strings.HasPrefix(pod, "web") || random.IntN(20) > 0 {
+				return http.StatusOK
+			}
+			time.Sleep(2 * time.Second)
+			return http.StatusGatewayTimeout
+		}
+		s.put(createdNow(fixture.PodOn("", "small", 1, "cpu", "1")))
+		s.runFor(t, time.Second)
+		if _, bound := s.boundAt["small"]; !bound {
+			t.Errorf("the low pod is still pending after %d requests", s.requests)
+		}
+	})
+}
+
+func TestAWaitersNominationIsSentUntilItsStatusShowsIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRollout(t, 1)
+		s.status = func(action, string) int { return http.StatusServiceUnavailable }
+		s.pass(t.Context())
+		s.status = accept
+		s.runFor(t, 30*time.Second)
+		if node := s.pods["web-00000"].Status.NominatedNodeName; node != "n0" || s.requests != 2 {
+			t.Errorf("the status shows %q after %d requests, want n0 after two", node, s.requests)
+		}
+	})
+}
+
+// The informer has not yet reported that the nomination was cleared.
+func TestAClearedNominationIsSentAgainAlthoughTheStatusStillShowsIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRollout(t, 1)
+		s.pass(t.Context())
+		s.tracker.Do(func(c *preemption.Cluster) {
+			if _, err := giveUpNodes(c, []*preemption.Pod{c.Pod("default", "web-00000")}, ""); err != nil {
+				t.Error(err)
+			}
+		})
+		s.pass(t.Context())
+		if s.requests != 2 {
+			t.Errorf("%d requests, want two nominations", s.requests)
+		}
+	})
 }
