@@ -144,3 +144,53 @@ func TestAClearedNominationIsSentAgainAlthoughTheStatusStillShowsIt(t *testing.T
 		}
 	})
 }
+
+// An old replica has been refused for five minutes. A new one arrives while two pods are leaving, and these are gone one
+// after the other. A low pod wants half of that room.
+func TestAmongQueuesANewReplicaWaitsAlthoughAnOldOneMayNot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		queues, err := parseQueues("x=8,y=8")
+		if err != nil {
+			t.Fatal(err)
+		}
+		inQueue := func(pod *v1.Pod) *v1.Pod {
+			pod.Labels = map[string]string{queueLabel: "x"}
+			return pod
+		}
+		web := pendingReplicas("web", 2, 9, "4")
+		first, second := inQueue(fixture.PodOn("a", "first", 9, "cpu", "2")), inQueue(fixture.PodOn("a", "second", 9, "cpu", "2"))
+		db, low := fixture.PodOn("b", "db", 99, "cpu", "4"), inQueue(fixture.PodOn("", "low", 1, "cpu", "2"))
+		s := offlineWith(t, options{queues: queues}, first, second, db, inQueue(web[0]), low)
+		r := s.serveSlowly(accept)
+		s.runFor(t, 5*time.Minute)
+		s.addPods(endingIn(30*time.Second, first), endingIn(30*time.Second, second), inQueue(createdNow(web[1])))
+		for _, old := range []*v1.Pod{first, second} {
+			s.runFor(t, 10*time.Second)
+			s.tracker.OnDelete(old)
+		}
+		s.runFor(t, 10*time.Second)
+		if r.count(binds, "web") != 1 || len(r[deletes]) > 0 {
+			t.Errorf("%d replicas are bound and %d pods evicted, want one and none", r.count(binds, "web"), len(r[deletes]))
+		}
+	})
+}
+
+// Half of the replicas are past the limit of their waits, which matters only among queues.
+func TestOldAndNewReplicasShareARefusalExceptAmongQueues(t *testing.T) {
+	for want, queues := range map[int][]*preemption.Queue{1: nil, 2: {{Name: unlabelled, ByPriority: true}}} {
+		synctest.Test(t, func(t *testing.T) {
+			pods := pendingReplicas("web", 20, 9, "5")
+			for _, pod := range pods[:10] {
+				pod.CreationTimestamp.Time = time.Now().Add(-time.Hour)
+			}
+			s, decisions := offlineWith(t, options{queues: queues}, pods...), 0
+			s.serve(accept)
+			s.pass(t.Context())
+			onEachDecision(t, func() { decisions++ })
+			s.pass(t.Context())
+			if decisions != want {
+				t.Errorf("with %d queues there are %d decisions, want %d", len(queues), decisions, want)
+			}
+		})
+	}
+}
