@@ -1,0 +1,44 @@
+package command
+
+import "testing"
+
+func TestACopyGetsItsRuntimeClassAsItIsNow(t *testing.T) {
+	const drain = "simulate" + drainA1
+	class := func(fields string) string { return doc("node.k8s.io/v1 RuntimeClass", "vm", "handler: vm, "+fields) }
+	overhead := func(cpu string) string { return class("overhead: {podFixed: {cpu: " + cpu + "}}") }
+	spec := func(fields string) string { return specOf("", "", "runtimeClassName: vm, "+fields) }
+	web := func(template, pod string) string { return admittedWeb("Deployment", spec(template), spec(pod)) }
+	const inZoneA, inZoneB = "nodeSelector: {topology.kubernetes.io/zone: a}", "nodeSelector: {topology.kubernetes.io/zone: b}"
+	sandboxed := emptyNodes + web("", "overhead: {cpu: 1}")
+	tainted := nodeDoc("a1") + doc("v1 Node", "b1", "spec: {taints: [{key: vm, effect: NoSchedule}]}, status: {allocatable: {cpu: 4, pods: 9}}")
+	update := webOf("Deployment", upgraded(spec("")))
+	runCases(t, []commandCase{
+		{"the same overhead", sandboxed + overhead("1"), "", drain, 0, "1 moved"},
+		{"a raised overhead", sandboxed + overhead("4"), "", drain + " --fail-on-outage", 1, "Insufficient cpu"},
+		{"a class that the input lacks", sandboxed, "", drain, 0, "1 moved"},
+		{"another zone", emptyNodes + web("", inZoneA) + class("scheduling: {"+inZoneB+"}"), "", drain, 0, "1 moved"},
+		{"the template's own zone", emptyNodes + web(inZoneA, inZoneA) + class("scheduling: {"+inZoneB+"}"), "", drain, 1, "conflicts with RuntimeClass vm"},
+		{"a new toleration", tainted + web("", "") + class("scheduling: {tolerations: [{key: vm, operator: Exists}]}"), "", drain, 0, "1 moved"},
+		{"a rollout after the overhead was removed", sandboxed + class(""), update, "explain --replicas 1", 0, "requests cpu 1\n"},
+		{"a rollout without the class", sandboxed, update, "explain --replicas 1", 0, "requests cpu 2\n"},
+	})
+}
+
+func TestADefaultLimitBelowItsRequestRefusesACopy(t *testing.T) {
+	const drain = "simulate" + drainA1
+	limits := func(cpu string) string {
+		return doc("v1 LimitRange", "l", "spec: {limits: [{type: Container, default: {cpu: "+cpu+"}}]}")
+	}
+	sized := func(resources string) string { return "containers: [{name: app, resources: {" + resources + "}}]" }
+	web := func(template, pod string) string {
+		return emptyNodes + admittedWeb("Deployment", sized(template), sized(pod))
+	}
+	const two, refused = "requests: {cpu: 2}", "must not exceed the limit of 1"
+	runCases(t, []commandCase{
+		{"below the request", web(two, two) + limits("1"), "", drain, 1, refused},
+		{"without the template", emptyNodes + podDoc("web-a", "Deployment", "a1", 100, 2, "") + limits("1"), "", drain, 1, refused},
+		{"at the request", web(two, two) + limits("2"), "", drain, 0, "1 moved"},
+		{"a request that the template lacks", web("", two) + limits("1"), "", drain, 0, "1 moved"},
+		{"a handwritten pod above its own limit", web(two, two+", limits: {cpu: 1}") + limits("1"), "", drain, 0, "1 moved"},
+	})
+}
