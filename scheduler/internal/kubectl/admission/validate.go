@@ -34,6 +34,17 @@ func (a *admission) validateRequests() error {
 	return nil
 }
 
+// ClaimSize refuses a claim whose size is zero or negative. A claim without a size passes, because a
+// handwritten input may leave that out.
+func ClaimSize(claim *v1.PersistentVolumeClaim) error {
+	size, hasSize := claim.Spec.Resources.Requests[v1.ResourceStorage]
+	if !hasSize || size.Sign() > 0 {
+		return nil
+	}
+	path := field.NewPath("spec", "resources", "requests").Key(string(v1.ResourceStorage))
+	return field.Invalid(path, size.String(), "must be greater than zero")
+}
+
 // schedulingField matches the paths of the fields that decide where a pod runs.
 var schedulingField = regexp.MustCompile(`^spec\.(tolerations|topologySpreadConstraints|affinity|nodeSelector|resources|(initC|c)ontainers\[\d+\]\.resources)`)
 

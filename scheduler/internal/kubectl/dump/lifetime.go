@@ -44,11 +44,35 @@ func (a *application) presenceFor(w *Workload, x metav1.Object) presence {
 
 // contentsWith returns the cluster with some of the manifest's objects applied.
 func (a *application) contentsWith(state func(metav1.Object) presence) *Contents {
-	c := a.before
+	return a.before.with(&a.others, state)
+}
+
+// with returns a copy of the contents to which some further objects have been applied.
+func (c *Contents) with(objects *Contents, state func(metav1.Object) presence) *Contents {
+	result := *c
 	for i := range Kinds {
-		Kinds[i].store.apply(&c, &a.others, state)
+		Kinds[i].store.apply(&result, objects, state)
 	}
-	return &c
+	return &result
+}
+
+// findRangesInForce says which LimitRanges admit each of the manifest's claims. Unlike a controller's pod,
+// a claim is created at once, so a LimitRange that comes after it does not bound it.
+func (a *application) findRangesInForce() {
+	a.rangesInForce = map[identity][]*v1.LimitRange{}
+	ranges := &Contents{LimitRanges: a.others.LimitRanges}
+	for _, claim := range a.Claims {
+		id, own := claimIdentity(claim), a.hookOf(claim)
+		state := func(x metav1.Object) presence {
+			order := a.hookOf(x).start().compare(own.start())
+			isAbove := slices.Contains(a.rangesAbove[id], x.(*v1.LimitRange))
+			if order > 0 || order == 0 && !isAbove {
+				return notYet
+			}
+			return a.presenceFor(&Workload{hook: own}, x)
+		}
+		a.rangesInForce[id] = a.before.with(ranges, state).LimitRanges
+	}
 }
 
 // setSurroundings says which objects admit the pods of a workload, and which object they lack.
