@@ -25,7 +25,7 @@ import (
 	"example.com/preemption/internal/testkit/world"
 )
 
-var events = flag.Int("events", size.Of(3_000, 10_000), "how many events the cluster goes through")
+var events = flag.Int("events", size.Uncut(3_000, 10_000), "how many events the cluster goes through")
 
 const (
 	askers   = 3    // goroutines that ask questions at a time
