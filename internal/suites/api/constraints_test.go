@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 func antiAffinityTo(app string) preemption.PodAffinityTerm {
@@ -87,5 +88,26 @@ func TestCommitMarksTerminatingVictims(t *testing.T) {
 		if err != nil || r.Outcome != want {
 			t.Errorf("%v: the second decision is %v, %v; want %v", release, r, err, want)
 		}
+	}
+}
+
+// The cluster keeps one copy of a term that several replicas have. It has to outlast the first of them.
+func TestTheLastReplicaStillRepels(t *testing.T) {
+	s := preemption.ClusterState{Nodes: []*preemption.Node{{
+		Name: "n", Labels: map[string]string{"zone": "a"}, Allocatable: preemption.Resources{preemption.CPU: 4, preemption.PodCount: 110},
+	}}}
+	for _, name := range []string{"db-0", "db-1"} {
+		replica := oneCPU(name, 1)
+		replica.NodeName = "n"
+		replica.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{antiAffinityTo("web")}}
+		s.Pods = append(s.Pods, replica)
+	}
+	c, web := fixture.NewCluster(t, s), oneCPU("web", 10)
+	web.Labels = map[string]string{"app": "web"}
+	if err := c.RemovePod("", "db-0"); err != nil {
+		t.Fatal(err)
+	}
+	if r := mustPreempt(t, new(preemption.Evaluator), c, web); len(r.Delete) != 1 {
+		t.Errorf("the outcome is %v with the victims %v, want db-1 evicted", r.Outcome, r.Delete)
 	}
 }
