@@ -11,6 +11,7 @@ func TestACopyGetsItsRuntimeClassAsItIsNow(t *testing.T) {
 	const inZoneA, inZoneB = "nodeSelector: {topology.kubernetes.io/zone: a}", "nodeSelector: {topology.kubernetes.io/zone: b}"
 	sandboxed := emptyNodes + web("", "overhead: {cpu: 1}")
 	tainted := nodeDoc("a1") + doc("v1 Node", "b1", "spec: {taints: [{key: vm, effect: NoSchedule}]}, status: {allocatable: {cpu: 4, pods: 9}}")
+	swapped := emptyNodes + admittedWeb("Deployment", spec(""), specOf("", "", "runtimeClassName: large, overhead: {cpu: 1}"))
 	update := webOf("Deployment", upgraded(spec("")))
 	runCases(t, []commandCase{
 		{"the same overhead", sandboxed + overhead("1"), "", drain, 0, "1 moved"},
@@ -20,6 +21,7 @@ func TestACopyGetsItsRuntimeClassAsItIsNow(t *testing.T) {
 		{"the template's own zone", emptyNodes + web(inZoneA, inZoneA) + class("scheduling: {"+inZoneB+"}"), "", drain, 1, "conflicts with RuntimeClass vm"},
 		{"a new toleration", tainted + web("", "") + class("scheduling: {tolerations: [{key: vm, operator: Exists}]}"), "", drain, 0, "1 moved"},
 		{"a rollout after the overhead was removed", sandboxed + class(""), update, "explain --replicas 1", 0, "requests cpu 1\n"},
+		{"a rollout whose class a webhook swaps", swapped + class(""), update, "explain --replicas 1", 0, "requests cpu 2\n"},
 		{"a rollout without the class", sandboxed, update, "explain --replicas 1", 0, "requests cpu 2\n"},
 	})
 }
