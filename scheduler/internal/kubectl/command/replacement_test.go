@@ -26,6 +26,36 @@ func TestACopyGetsItsRuntimeClassAsItIsNow(t *testing.T) {
 	})
 }
 
+func TestAManifestsRuntimeClassIsMergedWithTheExistingOne(t *testing.T) {
+	class := func(name, fields string) string {
+		return doc("node.k8s.io/v1 RuntimeClass", name, "handler: vm, "+fields)
+	}
+	const overhead = "overhead: {podFixed: {cpu: 1}}"
+	template := specOf("", "", "runtimeClassName: vm")
+	running := emptyNodes + admittedWeb("Deployment", template, specOf("", "", "runtimeClassName: vm, overhead: {cpu: 1}"))
+	patched := running + class(lastApplied("vm", `"handler":"vm"`), overhead)
+	applied := running + class(lastApplied("vm", `"handler":"vm","overhead":{"podFixed":{"cpu":"1"}}`), overhead)
+	unrecorded := running + class("vm", overhead)
+	ofHelm := running + class("vm, annotations: {meta.helm.sh/release-name: r}", overhead)
+	pinned := running + class(lastApplied("vm", ""), "scheduling: {nodeSelector: {vm: present}}")
+	update, bare := webOf("Deployment", upgraded(template)), class("vm", "")
+	const explain, kept, removed = "explain --replicas 1", "requests cpu 2\n", "requests cpu 1\n"
+	runCases(t, []commandCase{
+		{"an overhead that was added by hand", patched, bare + update, explain, 0, kept},
+		{"an overhead of another resource", patched, class("vm", "overhead: {podFixed: {memory: 1}}") + update, explain, 0, "requests cpu 2,"},
+		{"a selector that was added by hand", pinned, bare + update, explain, 1, "selector"},
+		{"an overhead of an earlier manifest", applied, bare + update, explain, 0, removed},
+		{"an overhead of null", patched, class("vm", "overhead: null") + update, explain, 0, removed},
+		{"a hook replaces the class", patched, asHook(bare, preUpgrade) + update, explain, 0, removed},
+		{"without a record", unrecorded, bare + update, explain, 0, kept + ".*RuntimeClass vm is assumed to keep"},
+		{"with Helm", ofHelm, bare + update, explain, 0, removed + ".*RuntimeClass vm is assumed to lose"},
+	})
+	runSilentCases(t, []commandCase{
+		{"a record tells", patched, bare + update, explain, 0, "vm is assumed"},
+		{"nothing is dropped", unrecorded, class("vm", overhead) + update, explain, 0, "vm is assumed"},
+	})
+}
+
 func TestADefaultLimitBelowItsRequestRefusesACopy(t *testing.T) {
 	const drain = "simulate" + drainA1
 	limits := func(cpu string) string {

@@ -41,8 +41,8 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 		}
 		tool, recorded = byServerSide, false
 	}
-	merged, err := w.applyOnClient(old)
-	if err != nil {
+	merged := builtinWorkloads[w.APIVersion+" "+w.Kind]()
+	if err := applyOnClient(w.json, old.Object, merged); err != nil {
 		return nil, fmt.Errorf("%s cannot be applied to the existing one: %w", w, shortened(err))
 	}
 	result := w.becomes(merged, tool)
@@ -152,24 +152,23 @@ func (w *Workload) applyOnServer(old *Workload, manager string) (metav1.Object, 
 	return merged.(metav1.Object), nil
 }
 
-// applyOnClient is kubectl apply's three-way merge.
-func (w *Workload) applyOnClient(old *Workload) (metav1.Object, error) {
-	current, err := json.Marshal(old.Object)
+// applyOnClient is kubectl apply's three-way merge. It decodes the result into merged.
+func applyOnClient(manifest []byte, old, merged metav1.Object) error {
+	current, err := json.Marshal(old)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	merged := builtinWorkloads[w.APIVersion+" "+w.Kind]()
 	fields, err := strategicpatch.NewPatchMetaFromStruct(merged)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	lastApplied := []byte(old.Object.GetAnnotations()[v1.LastAppliedConfigAnnotation])
-	patch, err := strategicpatch.CreateThreeWayMergePatch(lastApplied, w.json, current, fields, true)
+	lastApplied := []byte(old.GetAnnotations()[v1.LastAppliedConfigAnnotation])
+	patch, err := strategicpatch.CreateThreeWayMergePatch(lastApplied, manifest, current, fields, true)
 	if err == nil {
 		current, err = strategicpatch.StrategicMergePatchUsingLookupPatchMeta(current, patch, fields)
 	}
 	if err == nil {
 		err = (&Contents{}).decode(piece{json: current}, merged)
 	}
-	return merged, err
+	return err
 }
