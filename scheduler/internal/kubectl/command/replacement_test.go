@@ -37,6 +37,11 @@ func TestAManifestsRuntimeClassIsMergedWithTheExistingOne(t *testing.T) {
 	applied := running + class(lastApplied("vm", `"handler":"vm","overhead":{"podFixed":{"cpu":"1"}}`), overhead)
 	unrecorded := running + class("vm", overhead)
 	ofHelm := running + class("vm, annotations: {meta.helm.sh/release-name: r}", overhead)
+	onServer := func(fields string) string {
+		entry := "manager: m, operation: Apply, apiVersion: node.k8s.io/v1, fieldsType: FieldsV1, fieldsV1: {" + fields + "}"
+		return running + class("vm, managedFields: [{"+entry+"}]", overhead)
+	}
+	const ownsHandler, ownsOverhead = `"f:handler": {}`, `"f:handler": {}, "f:overhead": {"f:podFixed": {"f:cpu": {}}}`
 	pinned := running + class(lastApplied("vm", ""), "scheduling: {nodeSelector: {vm: present}}")
 	update, bare := webOf("Deployment", upgraded(template)), class("vm", "")
 	const explain, kept, removed = "explain --replicas 1", "requests cpu 2\n", "requests cpu 1\n"
@@ -47,11 +52,14 @@ func TestAManifestsRuntimeClassIsMergedWithTheExistingOne(t *testing.T) {
 		{"an overhead of an earlier manifest", applied, bare + update, explain, 0, removed},
 		{"an overhead of null", patched, class("vm", "overhead: null") + update, explain, 0, removed},
 		{"a hook replaces the class", patched, asHook(bare, preUpgrade) + update, explain, 0, removed},
+		{"server-side apply owns the overhead", onServer(ownsOverhead), bare + update, explain, 0, removed},
+		{"server-side apply does not own it", onServer(ownsHandler), bare + update, explain, 0, kept},
 		{"without a record", unrecorded, bare + update, explain, 0, kept + ".*RuntimeClass vm is assumed to keep"},
 		{"with Helm", ofHelm, bare + update, explain, 0, removed + ".*RuntimeClass vm is assumed to lose"},
 	})
 	runSilentCases(t, []commandCase{
 		{"a record tells", patched, bare + update, explain, 0, "vm is assumed"},
+		{"managedFields tell", onServer(ownsOverhead), bare + update, explain, 0, "vm is assumed"},
 		{"nothing is dropped", unrecorded, class("vm", overhead) + update, explain, 0, "vm is assumed"},
 	})
 }

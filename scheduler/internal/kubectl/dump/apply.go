@@ -36,7 +36,7 @@ func (w *Workload) AppliedTo(old *Workload) (*Workload, error) {
 	tool, recorded := toolOf(old.Object)
 	if manager := applyingManager(old.Object); manager != "" {
 		// This fails on a field that is newer than the schema, which --validate=false lets through.
-		if merged, err := w.applyOnServer(old, manager); err == nil {
+		if merged, err := applyOnServer(w.json, old.Object, manager); err == nil {
 			return w.becomes(merged, byServerSide), w.checkStrategy(merged)
 		}
 		tool, recorded = byServerSide, false
@@ -112,9 +112,9 @@ func managedByArgoCD(x metav1.Object) bool {
 		x.GetLabels()["argocd.argoproj.io/instance"] != ""
 }
 
-// requiredField matches a field that every manifest of a workload states: the selector, or a Job's
-// restartPolicy. A controller that applies only a few fields does not own it.
-var requiredField = regexp.MustCompile(`"f:(selector|restartPolicy)"`)
+// requiredField matches a field that every manifest states: a workload's selector, a Job's restartPolicy
+// or a RuntimeClass's handler. A controller that applies only a few fields does not own it.
+var requiredField = regexp.MustCompile(`"f:(selector|restartPolicy|handler)"`)
 
 // applyingManager returns the field manager that applies the object's manifest on the server, or "".
 func applyingManager(x metav1.Object) string {
@@ -132,9 +132,9 @@ var builtinSchemas = sync.OnceValue(func() managedfields.TypeConverter {
 })
 
 // applyOnServer runs the API server's own merge. Like Flux, it takes over conflicting fields.
-func (w *Workload) applyOnServer(old *Workload, manager string) (metav1.Object, error) {
+func applyOnServer(written []byte, old metav1.Object, manager string) (metav1.Object, error) {
 	var manifest unstructured.Unstructured
-	if err := manifest.UnmarshalJSON(w.json); err != nil {
+	if err := manifest.UnmarshalJSON(written); err != nil {
 		return nil, err
 	}
 	kind, types := manifest.GroupVersionKind(), scheme.Scheme
@@ -143,7 +143,7 @@ func (w *Workload) applyOnServer(old *Workload, manager string) (metav1.Object, 
 	if err != nil {
 		return nil, err
 	}
-	live := old.Object.(runtime.Object).DeepCopyObject()
+	live := old.(runtime.Object).DeepCopyObject()
 	live.GetObjectKind().SetGroupVersionKind(kind)
 	merged, err := fields.Apply(live, &manifest, manager, true)
 	if err != nil {

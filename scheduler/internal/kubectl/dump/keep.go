@@ -3,6 +3,7 @@ package dump
 import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
+	nodev1 "k8s.io/api/node/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -80,11 +81,11 @@ var fieldsKept = &keep{below: map[string]*keep{
 	},
 }}
 
-// TrimManagedFields frees the managedFields of any object but a workload, whose next manifest they
-// decide about. They are most of an object's memory.
+// TrimManagedFields frees the managedFields of any object but a workload or a RuntimeClass, whose
+// next manifest they decide about. They are most of an object's memory.
 func TrimManagedFields(x metav1.Object) {
 	switch x.(type) {
-	case *appsv1.Deployment, *appsv1.ReplicaSet, *appsv1.StatefulSet, *appsv1.DaemonSet, *batchv1.Job:
+	case *appsv1.Deployment, *appsv1.ReplicaSet, *appsv1.StatefulSet, *appsv1.DaemonSet, *batchv1.Job, *nodev1.RuntimeClass:
 	default:
 		x.SetManagedFields(nil)
 	}
