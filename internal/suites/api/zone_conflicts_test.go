@@ -104,3 +104,43 @@ func TestWhichZonesCanBeCleared(t *testing.T) {
 		})
 	}
 }
+
+func noisyPod(node string, priority int32) *preemption.Pod {
+	p := oneCPU("noisy", priority)
+	p.NodeName, p.Labels = node, map[string]string{"app": "noisy"}
+	return p
+}
+
+// wantNoiseEvicted adds one zone with the nodes small and large. The preemptor fits only on the large one.
+func wantNoiseEvicted(t *testing.T, e *preemption.Evaluator, s preemption.ClusterState) {
+	t.Helper()
+	for i, name := range []string{"small", "large"} {
+		room := preemption.Resources{preemption.CPU: int64(1 + i), preemption.PodCount: 110}
+		s.Nodes = append(s.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"zone": "a"}, Allocatable: room})
+	}
+	urgent := avoidingNoise(preemption.Resources{preemption.CPU: 2})
+	urgent.Queue = s.Pods[0].Queue
+	if r := mustPreempt(t, e, fixture.NewCluster(t, s), urgent); fmt.Sprint(r.Delete, r.Node) != "[/noisy] large" {
+		t.Errorf("the outcome is %s with %v on node %v, want the noisy pod evicted for the large node", r.Outcome, r.Delete, r.Node)
+	}
+}
+
+// The pod's own priority is above the preemptor's, but in 1.37 its group's counts.
+func TestAConflictingMemberCountsAtItsGroupsPriority(t *testing.T) {
+	noisy := noisyPod("large", 500)
+	noisy.Group = "job"
+	wantNoiseEvicted(t, &preemption.Evaluator{}, preemption.ClusterState{
+		Release: preemption.Release137, Pods: []*preemption.Pod{noisy}, PodGroups: []*preemption.PodGroup{{Name: "job", Priority: 1}},
+	})
+}
+
+// Among queues a pod on another node can be evicted for the queue's limit, so its zone must not be skipped.
+func TestAVictimForQuotaClearsAZone(t *testing.T) {
+	noisy := noisyPod("small", 1)
+	noisy.Queue = "ads"
+	for _, anyPriority := range []bool{false, true} {
+		wantNoiseEvicted(t, &preemption.Evaluator{AnyPriority: anyPriority, Eligible: preemption.EligibleIfAll()}, preemption.ClusterState{
+			Pods: []*preemption.Pod{noisy}, Queues: []*preemption.Queue{{Name: "ads", Limit: preemption.Resources{preemption.CPU: 2}}},
+		})
+	}
+}
