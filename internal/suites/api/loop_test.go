@@ -1,0 +1,245 @@
+package api_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+)
+
+// The loop in this file does only what the package comment says under "An Evaluator". No request fails here.
+
+func TestALoopThatFollowsThePackageComment(t *testing.T) {
+	for _, services := range []int{1, 3, 60} {
+		if faults := playRounds(t, services, noMistake); len(faults) > 0 {
+			t.Errorf("with %d services: %s", services, strings.Join(faults, "\n"))
+		}
+	}
+}
+
+func TestALoopNeedsEachRuleOfThePackageComment(t *testing.T) {
+	for mistake, want := range map[mistake]string{
+		skipsCommit:       "is chosen twice",
+		datesPodInDelete:  "is chosen twice",
+		recordsNoBinding:  "is overbooked",
+		refillsNoPDB:      "round 1: urgent-1-1 is still pending",
+		removesNoEndedPod: "round 0: urgent-0-1 is still pending",
+	} {
+		if faults := strings.Join(playRounds(t, 1, mistake), "\n"); !strings.Contains(faults, want) {
+			t.Errorf("a loop that %s has the faults %q, want %q", mistake, faults, want)
+		}
+	}
+}
+
+type mistake string
+
+const (
+	noMistake         mistake = ""
+	skipsCommit       mistake = "skips Commit"
+	datesPodInDelete  mistake = "sets TerminatesAt on a copy of the pod in Delete"
+	recordsNoBinding  mistake = "records no binding"
+	refillsNoPDB      mistake = "refills no PDB"
+	removesNoEndedPod mistake = "removes no pod that has ended"
+)
+
+const (
+	podsPerNode  = 2
+	replicaCount = 3
+	minAvailable = 2
+	loopGrace    = 30 * time.Second
+	loopPause    = 5 * time.Second
+)
+
+// A loop is a scheduler together with its platform, whose own records find the faults.
+type loop struct {
+	t       *testing.T
+	mistake mistake
+	rng     *rand.Rand
+	now     time.Time
+	cluster *preemption.Cluster
+	evicted []*preemption.Pod
+	tasks   []*loopTask // the oldest first
+	created int
+	faults  []string
+}
+
+// A loopTask is the platform's record of a pod.
+type loopTask struct {
+	pod      *preemption.Pod // as it was created
+	node     string
+	isVictim bool
+	endsAt   time.Time
+}
+
+// playRounds returns the faults of eight rounds. The services fill all but one place each, and their PDBs allow one
+// eviction each. In a round, twice as many urgent pods arrive as there are free places. So half of them have to evict,
+// which is possible only if the services have recovered from the round before.
+func playRounds(t *testing.T, services int, m mistake) []string {
+	state := preemption.ClusterState{Release: preemption.Release137}
+	for i := range services * (replicaCount + 1) / podsPerNode {
+		room := preemption.Resources{preemption.CPU: podsPerNode, preemption.PodCount: 110}
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: room})
+	}
+	l := &loop{t: t, rng: rand.New(rand.NewPCG(1, 1)), now: time.Unix(1e9, 0), cluster: fixture.NewCluster(t, state)}
+	for i := range services * replicaCount {
+		l.createReplica(fmt.Sprint("web", i%services))
+	}
+	l.run(loopPause)
+	l.mistake = m
+	for round := range 8 {
+		var urgent []*loopTask
+		for i := range 2 * services {
+			urgent = append(urgent, l.create(oneCPU(fmt.Sprint("urgent-", round, "-", i), 100)))
+		}
+		l.run(loopGrace + 2*loopPause)
+		for _, task := range urgent {
+			if task.node == "" {
+				l.fault("round %d: %s is still pending", round, task.pod.Name)
+			}
+			task.endsAt = l.now
+		}
+		if got, want := len(l.evicted), (round+1)*services; got != want {
+			l.fault("round %d: there have been %d victims, want %d", round, got, want)
+		}
+		l.run(time.Minute)
+	}
+	return l.faults
+}
+
+func (l *loop) fault(format string, args ...any) {
+	l.faults = append(l.faults, fmt.Sprintf(format, args...))
+}
+
+func (l *loop) must(err error) {
+	l.t.Helper()
+	if err != nil {
+		l.t.Fatal(err)
+	}
+}
+
+func (l *loop) create(p *preemption.Pod) *loopTask {
+	task := &loopTask{pod: p}
+	l.tasks = append(l.tasks, task)
+	l.must(l.cluster.AddPod(p))
+	return task
+}
+
+func (l *loop) createReplica(service string) {
+	l.created++
+	p := oneCPU(fmt.Sprint(service, "-", l.created), 10)
+	p.Owner, p.Labels = preemption.Owner{Kind: "ReplicaSet", Name: service}, map[string]string{"app": service}
+	l.create(p)
+}
+
+func (l *loop) run(duration time.Duration) {
+	for end := l.now.Add(duration); l.now.Before(end); l.now = l.now.Add(loopPause) {
+		for _, task := range slices.Clone(l.tasks) {
+			if !task.endsAt.IsZero() && !task.endsAt.After(l.now) {
+				l.end(task)
+			}
+		}
+		pending := slices.DeleteFunc(slices.Clone(l.tasks), func(task *loopTask) bool { return task.node != "" })
+		slices.SortStableFunc(pending, func(a, b *loopTask) int { return int(b.pod.Priority - a.pod.Priority) })
+		for _, task := range pending {
+			l.decide(task)
+		}
+	}
+}
+
+func (l *loop) end(task *loopTask) {
+	l.tasks = slices.DeleteFunc(l.tasks, func(other *loopTask) bool { return other == task })
+	if l.mistake != removesNoEndedPod {
+		l.must(l.cluster.RemovePod("", task.pod.Name))
+	}
+	l.refillPDB(task.pod.Owner.Name)
+}
+
+func (l *loop) decide(task *loopTask) {
+	evaluator := preemption.Evaluator{
+		Budgets:           preemption.BudgetsRespected,
+		Eligible:          preemption.SpareStuck(l.now, 2*time.Minute),
+		SpareLastReplicas: true,
+		RecentVictims:     l.evicted,
+		CountNominees:     true,
+	}
+	result, err := evaluator.Preempt(l.t.Context(), l.cluster, l.cluster.Pod("", task.pod.Name))
+	l.must(err)
+	if l.mistake != skipsCommit {
+		l.must(l.cluster.Commit(result))
+	}
+	if result.Outcome == preemption.OutcomeFits {
+		l.bind(task, result.Node.Name)
+	}
+	for _, victim := range result.Delete {
+		l.evict(victim)
+		dated := l.cluster.Pod("", victim.Name).Clone()
+		if l.mistake == datesPodInDelete {
+			dated = victim.Clone()
+		}
+		dated.TerminatesAt = l.now.Add(loopGrace)
+		l.must(l.cluster.UpdatePod(dated))
+	}
+}
+
+func (l *loop) bind(task *loopTask, node string) {
+	task.node = node
+	if l.count(func(other *loopTask) bool { return other.node == node }) > podsPerNode {
+		l.fault("%s is overbooked", node)
+	}
+	if l.mistake != recordsNoBinding {
+		bound := task.pod.Clone()
+		bound.NodeName, bound.Start = node, l.now
+		l.must(l.cluster.UpdatePod(bound))
+	}
+	l.refillPDB(task.pod.Owner.Name)
+}
+
+// evict lets a victim stop within its grace period. Its replacement is created at once.
+func (l *loop) evict(victim *preemption.Pod) {
+	i := slices.IndexFunc(l.tasks, func(task *loopTask) bool { return task.pod.Name == victim.Name })
+	if i < 0 || l.tasks[i].isVictim {
+		l.fault("%s is chosen twice", victim.Name)
+		return
+	}
+	task, service := l.tasks[i], victim.Owner.Name
+	task.isVictim, task.endsAt = true, l.now.Add(loopGrace-time.Duration(l.rng.IntN(20))*time.Second)
+	if l.healthy(service) < minAvailable {
+		l.fault("evicting %s violates its PDB", victim.Name)
+	}
+	l.evicted = append(l.evicted, victim)
+	l.createReplica(service)
+}
+
+func (l *loop) refillPDB(service string) {
+	if service == "" || l.mistake == refillsNoPDB {
+		return
+	}
+	pdb := &preemption.PodDisruptionBudget{
+		Name: service, Selector: &preemption.Selector{MatchLabels: map[string]string{"app": service}},
+		Allowed: int32(max(l.healthy(service)-minAvailable, 0)),
+	}
+	for _, task := range l.tasks {
+		if task.pod.Owner.Name == service && task.isVictim {
+			pdb.Disrupted = append(pdb.Disrupted, task.pod.Name)
+		}
+	}
+	l.must(l.cluster.SetBudget(pdb))
+}
+
+func (l *loop) healthy(service string) int {
+	return l.count(func(task *loopTask) bool { return task.pod.Owner.Name == service && task.node != "" && !task.isVictim })
+}
+
+func (l *loop) count(matches func(*loopTask) bool) (n int) {
+	for _, task := range l.tasks {
+		if matches(task) {
+			n++
+		}
+	}
+	return n
+}
