@@ -2,12 +2,14 @@ package conformance
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"runtime/debug"
 
 	"example.com/preemption/internal/testkit/generate"
 	"example.com/preemption/internal/testkit/golden"
@@ -33,6 +35,8 @@ type Campaign struct {
 // Shard is the record of a shard.
 type Shard struct {
 	Release string `json:"release"`
+	// Version is the Kubernetes that the judge ran, if that is known.
+	Version string `json:"version,omitempty"`
 	Seed    uint64 `json:"seed"`
 	Shard   int    `json:"shard"`
 	Cases   int    `json:"cases"`
@@ -44,6 +48,23 @@ type Shard struct {
 	Features map[string]int `json:"features"`
 	// Failures are mismatches, shrunk, and what the judge could not answer.
 	Failures []string `json:"failures,omitempty"`
+}
+
+// label names the shard's judge. Release is only the key of the golden answers, which stays the same for later patches.
+func (s *Shard) label() string { return cmp.Or(s.Version, s.Release) }
+
+// kubernetesVersion returns the version of Kubernetes that is built into this program, or "" if there is none.
+func kubernetesVersion() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ""
+	}
+	for _, module := range info.Deps {
+		if module.Path == "k8s.io/kubernetes" {
+			return module.Version
+		}
+	}
+	return ""
 }
 
 // answers returns how many answers the shard compared.
@@ -84,7 +105,7 @@ func (c *Campaign) Run() ([]Shard, error) {
 		if err := appendShard(c.Out, s); err != nil {
 			return nil, err
 		}
-		fmt.Fprintf(c.Log, "%s seed %d shard %d of %d: %s\n", c.Release, c.Seed, n+1, c.Shards, tally(s.Verdicts))
+		fmt.Fprintf(c.Log, "%s seed %d shard %d of %d: %s\n", s.label(), c.Seed, n+1, c.Shards, tally(s.Verdicts))
 		shards = append(shards, s)
 	}
 	return shards, nil
@@ -93,7 +114,7 @@ func (c *Campaign) Run() ([]Shard, error) {
 // run judges one shard.
 func (c *Campaign) run(n int) (Shard, error) {
 	d := differential{release: c.Release, judge: c.Judge}
-	s := Shard{Release: c.Release, Seed: c.Seed, Shard: n, Cases: c.Cases,
+	s := Shard{Release: c.Release, Version: kubernetesVersion(), Seed: c.Seed, Shard: n, Cases: c.Cases,
 		Verdicts: map[verdict]int{}, Reached: map[string]map[string]int{}, Features: map[string]int{}}
 	first := (c.Seed*maxCases + uint64(n)) * maxCases
 	for k := range generate.CasesFrom(c.Release, first, c.Cases) {

@@ -54,6 +54,14 @@ func TestCampaignGoesOn(t *testing.T) {
 	}
 }
 
+// A record from before the field Version has only its key.
+func TestSummaryNamesTheVersionThatTheJudgeRan(t *testing.T) {
+	summary := Summarize([]Shard{{Release: golden.Release136}, {Release: golden.Release137, Version: "v1.37.3"}})
+	if want := "| campaign | v1.36.1 | v1.37.3 |"; !strings.HasPrefix(summary, want) {
+		t.Errorf("the summary is\n%s\nwant it to start with %q", summary, want)
+	}
+}
+
 // TestCampaignCases checks that neither shards nor seeds have a case in common.
 func TestCampaignCases(t *testing.T) {
 	seen := map[string]bool{}

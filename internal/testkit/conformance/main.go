@@ -60,7 +60,7 @@ func CampaignMain(release string, judge Judge, args []string, stdout, stderr io.
 	code := 0
 	for _, s := range shards {
 		for _, failure := range s.Failures {
-			fmt.Fprintf(stdout, "\n%s, seed %d, shard %d: %s\n", s.Release, s.Seed, s.Shard, failure)
+			fmt.Fprintf(stdout, "\n%s, seed %d, shard %d: %s\n", s.label(), s.Seed, s.Shard, failure)
 			code = 1
 		}
 	}

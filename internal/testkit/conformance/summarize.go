@@ -16,10 +16,10 @@ import (
 func Summarize(shards []Shard) string {
 	sums := map[string]*Shard{}
 	for _, s := range shards {
-		if sums[s.Release] == nil {
-			sums[s.Release] = &Shard{Verdicts: map[verdict]int{}, Reached: map[string]map[string]int{}, Features: map[string]int{}}
+		if sums[s.label()] == nil {
+			sums[s.label()] = &Shard{Verdicts: map[verdict]int{}, Reached: map[string]map[string]int{}, Features: map[string]int{}}
 		}
-		sums[s.Release].add(&s)
+		sums[s.label()].add(&s)
 	}
 	releases := slices.Sorted(maps.Keys(sums))
 	var b strings.Builder
