@@ -122,3 +122,40 @@ func TestAGangThatLosesAMemberKeepsItsTurnIfItIsComplete(t *testing.T) {
 		})
 	}
 }
+
+// After an outage the informer is behind, so only the API server knows that a pod has been deleted.
+func TestNothingIsDoneForAPodThatIsNotFound(t *testing.T) {
+	for name, row := range map[string]struct {
+		pending []*v1.Pod // the last one is gone
+		fits    bool
+	}{
+		"a pod that would evict":  {pending: pendingReplicas("api", 1, 9, "4")},
+		"a gang that would evict": {pending: asGang(2, pendingReplicas("train", 2, 9, "4"))},
+		"a gang that fits":        {pending: asGang(2, pendingReplicas("train", 2, 9, "4")), fits: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, gone := offline(t, row.pending...), row.pending[len(row.pending)-1]
+				if !row.fits {
+					s.addPods(fixture.PodOn("a", "batch-a", 1, "cpu", "4"), fixture.PodOn("b", "batch-b", 1, "cpu", "4"))
+				}
+				r := s.serveSlowly(func(_ action, pod string) int {
+					if pod == gone.Name {
+						return http.StatusNotFound
+					}
+					return http.StatusOK
+				})
+				s.runFor(t, 30*time.Second)
+				if len(r[deletes]) > 0 || len(r[binds]) > 0 {
+					t.Errorf("the evictions are %v and the bindings %v, want none", r[deletes], r[binds])
+				}
+
+				s.tracker.OnDelete(gone)
+				s.runFor(t, time.Second)
+				if nominees := s.nominees(); len(nominees) > 0 {
+					t.Errorf("once the informer has caught up, the nominees are %v", nominees)
+				}
+			})
+		})
+	}
+}
