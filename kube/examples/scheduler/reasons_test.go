@@ -173,3 +173,28 @@ func TestConditionsShareTheRequestsWithABurstOfBindings(t *testing.T) {
 		})
 	}
 }
+
+// An autoscaler has removed the last node, and adds one only for a pod with a condition.
+func TestPodsGetAConditionInAClusterWithoutNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const noNodes = "no nodes available to schedule pods"
+		incomplete := member(fixture.PodOn("", "incomplete", 1, "cpu", "1"), 3)
+		incomplete.Labels[gangLabel] = "other"
+		s := newStore(t, fixture.PodOn("", "web", 1, "cpu", "1"), member(fixture.PodOn("", "worker", 1, "cpu", "1"), 1), incomplete)
+		for _, node := range []string{"a", "b", "c"} {
+			s.tracker.OnDelete(fixture.NodeWith(node))
+		}
+		s.runFor(t, time.Second)
+		for name, want := range map[string]string{"web": noNodes, "worker": noNodes, "incomplete": "gang other lacks 2 pods"} {
+			if got := s.reasonOf(s.pods[name]); got != want {
+				t.Errorf("the reason of %s is %q, want %q", name, got, want)
+			}
+		}
+
+		s.openNode("a")
+		s.runFor(t, time.Second)
+		if len(s.boundAt) != 2 {
+			t.Errorf("the bindings on the first node are %v, want web and worker", s.boundAt)
+		}
+	})
+}

@@ -93,3 +93,8 @@ func (s *store) reasonOf(pod *v1.Pod) string {
 	}
 	return conditions[0].Message
 }
+
+// openNode adds a node of 4 cpus, or uncordons it.
+func (s *store) openNode(name string) {
+	s.tracker.OnAdd(fixture.NodeWith(name, "cpu", "4", "pods", "9"), false)
+}
