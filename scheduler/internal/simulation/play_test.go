@@ -55,6 +55,7 @@ type play struct {
 	admit        func(*v1.Pod) (time.Duration, error) // a webhook's delay and answer for the pod's removal
 	onlyOn       map[string]string                    // the preemptors' node selector
 	moreProfiles []config.KubeSchedulerProfile
+	extender     *refusingExtender
 
 	// These are for slowCycles.
 	cycleTime time.Duration
@@ -194,11 +195,12 @@ func (p *play) keepScheduling(ctx context.Context, t *testing.T) {
 		c := &client{p.informed, p, process, crash}
 		informers := scheduler.NewInformerFactory(c, 0, nil)
 		s, err := scheduler.New(process, c, informers, nil, recorder, scheduler.WithProfiles(append(p.moreProfiles, p.profile)...), scheduler.WithParallelism(4),
-			scheduler.WithFrameworkOutOfTreeRegistry(registry))
+			scheduler.WithFrameworkOutOfTreeRegistry(registry), scheduler.WithExtenders(p.extender.configuration()...))
 		if err != nil {
 			t.Error(err)
 			return
 		}
+		p.extender.installIn(s)
 		informers.Start(process.Done())
 		informers.WaitForCacheSync(process.Done())
 		if err := s.WaitForHandlersSync(process); err == nil {
