@@ -156,7 +156,7 @@ func TestWrongUsage(t *testing.T) {
 		{[]string{"explain", "--all-pending", "--example", "-o", "html"}, "-o html shows a single pod"},
 		{[]string{"explain", "checkout", "--example", "-n", "default"}, "there is no pod default/checkout; the one of that name is in namespace shop (-n shop)"},
 		{[]string{"explain", "web-1", "--example"}, "pod shop/web-1 is not pending: it is on node node-a (kubectl preemption can-evict web-1 -n shop"},
-		{[]string{"explain", "--example", "--pod-file", "testdata/polite.yaml", "-n", "other"}, `the namespace of the manifest is "shop", that of -n "other"`},
+		{[]string{"explain", "--example", "--pod-file", "testdata/polite.yaml", "-n", "other"}, `but -n names the namespace other`},
 		{[]string{"explain", "--example", "--pod-file", node}, "want a pod, or a workload with a template of pods; a Node is neither"},
 		{[]string{"explain", "checkout", "--example", "--replicas", "3"}, "--replicas goes with --pod-file"},
 		{[]string{"explain", "--example", "--victims", "worst"}, `--victims: "worst": want reprieve or best`},
