@@ -34,7 +34,7 @@ type Change struct {
 
 // ChangeForms are what a change can look like.
 const ChangeForms = `priority=N, priorityClass=NAME, preemptionPolicy=Never|PreemptLowerPriority, RESOURCE=QUANTITY, ` +
-	`"budget NAME=N", "node NAME=add|remove|cordon|uncordon|drain|fail", "nodes SELECTOR=ACTION", replicas=N`
+	`"budget [NAMESPACE/]NAME=N", "node NAME=add|remove|cordon|uncordon|drain|fail", "nodes SELECTOR=ACTION", replicas=N`
 
 // ParseChange reads a change of one of the [ChangeForms]. The name of a budget or
 // node may follow a slash instead of a blank; that of a budget may be preceded by
