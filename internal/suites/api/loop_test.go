@@ -28,6 +28,7 @@ func TestALoopNeedsEachRuleOfThePackageComment(t *testing.T) {
 		datesPodInDelete:  "is chosen twice",
 		recordsNoBinding:  "is overbooked",
 		refillsNoPDB:      "round 1: urgent-1-1 is still pending",
+		ignoresDeletions:  "violates its PDB",
 		removesNoEndedPod: "round 0: urgent-0-1 is still pending",
 	} {
 		if faults := strings.Join(playRounds(t, 1, mistake), "\n"); !strings.Contains(faults, want) {
@@ -44,6 +45,7 @@ const (
 	datesPodInDelete  mistake = "sets TerminatesAt on a copy of the pod in Delete"
 	recordsNoBinding  mistake = "records no binding"
 	refillsNoPDB      mistake = "refills no PDB"
+	ignoresDeletions  mistake = "keeps a PDB as it is when a pod is deleted"
 	removesNoEndedPod mistake = "removes no pod that has ended"
 )
 
@@ -70,15 +72,16 @@ type loop struct {
 
 // A loopTask is the platform's record of a pod.
 type loopTask struct {
-	pod      *preemption.Pod // as it was created
-	node     string
-	isVictim bool
-	endsAt   time.Time
+	pod        *preemption.Pod // as it was created
+	node       string
+	isStopping bool
+	endsAt     time.Time
 }
 
 // playRounds returns the faults of eight rounds. The services fill all but one place each, and their PDBs allow one
 // eviction each. In a round, twice as many urgent pods arrive as there are free places. So half of them have to evict,
-// which is possible only if the services have recovered from the round before.
+// which is possible only if the services have recovered from the round before. In every third round each
+// service has just lost a replica to its owner, so nobody may be evicted.
 func playRounds(t *testing.T, services int, m mistake) []string {
 	state := preemption.ClusterState{Release: preemption.Release137}
 	for i := range services * (replicaCount + 1) / podsPerNode {
@@ -91,7 +94,15 @@ func playRounds(t *testing.T, services int, m mistake) []string {
 	}
 	l.run(loopPause)
 	l.mistake = m
+	wantVictims := 0
 	for round := range 8 {
+		if round%3 == 2 {
+			for i := range services {
+				l.deleteOldest(fmt.Sprint("web", i))
+			}
+		} else {
+			wantVictims += services
+		}
 		var urgent []*loopTask
 		for i := range 2 * services {
 			urgent = append(urgent, l.create(oneCPU(fmt.Sprint("urgent-", round, "-", i), 100)))
@@ -103,8 +114,8 @@ func playRounds(t *testing.T, services int, m mistake) []string {
 			}
 			task.endsAt = l.now
 		}
-		if got, want := len(l.evicted), (round+1)*services; got != want {
-			l.fault("round %d: there have been %d victims, want %d", round, got, want)
+		if len(l.evicted) != wantVictims {
+			l.fault("round %d: there have been %d victims, want %d", round, len(l.evicted), wantVictims)
 		}
 		l.run(time.Minute)
 	}
@@ -156,7 +167,7 @@ func (l *loop) end(task *loopTask) {
 	if l.mistake != removesNoEndedPod {
 		l.must(l.cluster.RemovePod("", task.pod.Name))
 	}
-	l.refillPDB(task.pod.Owner.Name)
+	l.updatePDB(task.pod.Owner.Name)
 }
 
 func (l *loop) decide(task *loopTask) {
@@ -183,6 +194,7 @@ func (l *loop) decide(task *loopTask) {
 		}
 		dated.TerminatesAt = l.now.Add(loopGrace)
 		l.must(l.cluster.UpdatePod(dated))
+		l.updatePDB(victim.Owner.Name)
 	}
 }
 
@@ -196,18 +208,18 @@ func (l *loop) bind(task *loopTask, node string) {
 		bound.NodeName, bound.Start = node, l.now
 		l.must(l.cluster.UpdatePod(bound))
 	}
-	l.refillPDB(task.pod.Owner.Name)
+	l.updatePDB(task.pod.Owner.Name)
 }
 
 // evict lets a victim stop within its grace period. Its replacement is created at once.
 func (l *loop) evict(victim *preemption.Pod) {
 	i := slices.IndexFunc(l.tasks, func(task *loopTask) bool { return task.pod.Name == victim.Name })
-	if i < 0 || l.tasks[i].isVictim {
+	if i < 0 || l.tasks[i].isStopping {
 		l.fault("%s is chosen twice", victim.Name)
 		return
 	}
 	task, service := l.tasks[i], victim.Owner.Name
-	task.isVictim, task.endsAt = true, l.now.Add(loopGrace-time.Duration(l.rng.IntN(20))*time.Second)
+	task.isStopping, task.endsAt = true, l.now.Add(loopGrace-time.Duration(l.rng.IntN(20))*time.Second)
 	if l.healthy(service) < minAvailable {
 		l.fault("evicting %s violates its PDB", victim.Name)
 	}
@@ -215,7 +227,19 @@ func (l *loop) evict(victim *preemption.Pod) {
 	l.createReplica(service)
 }
 
-func (l *loop) refillPDB(service string) {
+func (l *loop) deleteOldest(service string) {
+	task := l.tasks[slices.IndexFunc(l.tasks, func(task *loopTask) bool { return task.pod.Owner.Name == service })]
+	task.isStopping, task.endsAt = true, l.now.Add(loopGrace)
+	deleted := l.cluster.Pod("", task.pod.Name).Clone()
+	deleted.Termination, deleted.TerminatesAt = preemption.TerminatingOther, task.endsAt
+	l.must(l.cluster.UpdatePod(deleted))
+	if l.mistake != ignoresDeletions {
+		l.updatePDB(service)
+	}
+	l.createReplica(service)
+}
+
+func (l *loop) updatePDB(service string) {
 	if service == "" || l.mistake == refillsNoPDB {
 		return
 	}
@@ -224,7 +248,7 @@ func (l *loop) refillPDB(service string) {
 		Allowed: int32(max(l.healthy(service)-minAvailable, 0)),
 	}
 	for _, task := range l.tasks {
-		if task.pod.Owner.Name == service && task.isVictim {
+		if task.pod.Owner.Name == service && task.isStopping {
 			pdb.Disrupted = append(pdb.Disrupted, task.pod.Name)
 		}
 	}
@@ -232,7 +256,9 @@ func (l *loop) refillPDB(service string) {
 }
 
 func (l *loop) healthy(service string) int {
-	return l.count(func(task *loopTask) bool { return task.pod.Owner.Name == service && task.node != "" && !task.isVictim })
+	return l.count(func(task *loopTask) bool {
+		return task.pod.Owner.Name == service && task.node != "" && !task.isStopping
+	})
 }
 
 func (l *loop) count(matches func(*loopTask) bool) (n int) {
