@@ -69,11 +69,6 @@ type waitPlan struct {
 	awaited []*Victim // a result lists them in Waiting, Victims and Terminating
 }
 
-// usesWaitFor reports whether WaitFor can change a decision. With tenants the search for victims waits already.
-func (e *Evaluator) usesWaitFor(c *Cluster) bool {
-	return e.WaitFor != nil && !c.follows(waitingIsFree)
-}
-
 func (e *Evaluator) newWaiter(ctx context.Context, c *Cluster, g *Gang, d draftDecision) *waiter {
 	return &waiter{Evaluator: e, ctx: ctx, cluster: c, gang: g, isMember: g.membership(), draft: d}
 }
