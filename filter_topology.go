@@ -2,7 +2,9 @@ package preemption
 
 import (
 	"slices"
+	"sync"
 
+	"example.com/preemption/internal/columnar"
 	"example.com/preemption/internal/waiting"
 )
 
@@ -75,6 +77,8 @@ type domains struct {
 	key     string
 	numbers map[string]int32
 	ofNode  []int32 // by index; noDomain for a node without the label
+
+	nodesByNumber func() []columnar.SparseNodeSet // the reverse of ofNode, which only node selectors need
 }
 
 const noDomain = -1
@@ -95,6 +99,7 @@ func newDomains(key string, nodes []*Node) *domains {
 		}
 		d.ofNode[i] = number
 	}
+	d.nodesByNumber = sync.OnceValue(d.groupNodes)
 	return d
 }
 
