@@ -167,14 +167,10 @@ func (c *Cluster) followTenants() {
 	c.regroup(keys, func() { c.groups.mode = now })
 }
 
-// raisesAnyPod reports whether some bound pod counts at its group's priority instead of its own.
-func (c *Cluster) raisesAnyPod() bool {
-	for id := range c.unitOf {
-		if p := c.pods.at(id).pod; c.groups.runsAt(p) != p.Priority {
-			return true
-		}
-	}
-	return false
+// isRaised reports whether a bound pod counts at its group's priority instead of its own.
+func (c *Cluster) isRaised(id int32) bool {
+	p := c.pods.at(id).pod
+	return c.groups.runsAt(p) != p.Priority
 }
 
 // regroup makes a change to the groups and moves the bound pods of those of the
