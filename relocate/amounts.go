@@ -13,19 +13,25 @@ type amounts []int64
 // resources lists what the nodes offer. The search compares these as numbers before it asks any filter.
 type resources struct {
 	names   []string
-	largest amounts // the most that one node has
+	largest amounts // the most that one node has; see scaleTo
 }
 
 func resourcesOf(nodes []*preemption.Node) resources {
-	largest := preemption.Resources{preemption.PodCount: 0}
+	offered := preemption.Resources{preemption.PodCount: 0}
 	for _, n := range nodes {
-		for name, amount := range n.Allocatable {
-			largest[name] = max(largest[name], amount)
+		maps.Copy(offered, n.Allocatable)
+	}
+	return resources{names: slices.Sorted(maps.Keys(offered))}
+}
+
+// scaleTo makes shares relative to the largest of some nodes.
+func (r *resources) scaleTo(nodes []*site) {
+	r.largest = make(amounts, len(r.names))
+	for _, n := range nodes {
+		for i, amount := range n.capacity {
+			r.largest[i] = max(r.largest[i], amount)
 		}
 	}
-	r := resources{names: slices.Sorted(maps.Keys(largest))}
-	r.largest = r.amountsOf(largest)
-	return r
 }
 
 func (r resources) amountsOf(list preemption.Resources) amounts {
