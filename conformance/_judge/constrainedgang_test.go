@@ -3,9 +3,11 @@ package judge
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	"k8s.io/klog/v2"
@@ -139,3 +141,43 @@ type freshMember struct {
 }
 
 func (m freshMember) GetCycleState() fwk.CycleState { return m.preFilter(m) }
+
+// This is the example of docs/gangs.md. Each of 300 full nodes runs a low pod that the gang's spread counts, and a lower
+// one that it does not. Three victims would do, but the scheduler's method evicts half of the counted pods.
+func TestSpreadGangEvictsAsManyAsUpstream(t *testing.T) {
+	c := generate.ConstrainedGang(1) // for the gang's group and priority
+	model, train := c.Gang[0], map[string]string{"app": "train"}
+	c.Nodes, c.Pods, c.PDBs, c.Gang = nil, nil, nil, nil
+	pod := func(name, node string, priority int32, labels map[string]string) golden.Pod {
+		return golden.Pod{
+			Namespace: model.Namespace, Name: name, UID: name, Node: node, Priority: priority, Labels: labels,
+			Requests: golden.Resources{"cpu": 1000}, Start: time.Unix(1e9+int64(len(c.Pods)), 0),
+		}
+	}
+	for i := range 300 {
+		n := golden.Node{Name: fmt.Sprintf("n%03d", i), Labels: map[string]string{"zone": fmt.Sprint(i % 3)}, Allocatable: golden.Resources{"cpu": 2000, "pods": 110}}
+		c.Nodes = append(c.Nodes, n)
+		c.Pods = append(c.Pods, pod("train-"+n.Name, n.Name, model.Priority-1, train), pod("filler-"+n.Name, n.Name, model.Priority-2, nil))
+	}
+	for i := range 3 {
+		m := pod(fmt.Sprint("urgent-", i), "", model.Priority, train)
+		m.Group = model.Group
+		m.Spread = []golden.SpreadConstraint{{MaxSkew: 1, TopologyKey: "zone", WhenUnsatisfiable: golden.DoNotSchedule, Selector: &golden.Selector{MatchLabels: train}}}
+		c.Gang = append(c.Gang, golden.GangMember{Pod: m, Assigned: c.Nodes[i].Name})
+	}
+	ours, err := replay.Gang(&c, replay.Releases[Release])
+	check(t, err)
+	if _, diff := compareGang(t, judgeAfresh, c); diff != "" || len(ours.Victims) != 152 {
+		t.Errorf("the library evicts %d pods, and the manual says 152\n%s", len(ours.Victims), diff)
+	}
+
+	// The scheduler tracks only the two emptiest zones, and breaks their tie by a map's order. That decides whether it
+	// loses the spread's minimum, and so happens to evict few pods.
+	const runs = 100
+	for range runs {
+		if _, diff := compareGang(t, Judge, c); diff == "" {
+			return
+		}
+	}
+	t.Errorf("in none of %d runs does the scheduler give the library's answer", runs)
+}
