@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/golden"
 	"example.com/preemption/internal/testkit/replay"
 	"example.com/preemption/internal/testkit/workload"
 )
@@ -14,7 +15,7 @@ import (
 // BenchmarkSnippet times the README's fits and choose beside kube-scheduler, for the plain pod of BenchmarkProductionPods.
 func BenchmarkSnippet(b *testing.B) {
 	c, plain := workload.Production(5000, seed), workload.ProductionPods()[0]
-	theirs, _ := timeSampled(b, &c, plain)
+	theirs, _ := timeSampled(b, &c, func(i int) *golden.Pod { return replica(plain, i) })
 
 	state, err := replay.State(&c, release)
 	check(b, err)
