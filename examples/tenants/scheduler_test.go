@@ -127,6 +127,7 @@ func TestPageJobWithinItsGuaranteeStarts(t *testing.T) {
 
 	s.now = s.now.Add(grace)
 	check(t, s.remove(young))
+	check(t, s.remove(young)) // this leaves its reservation alone
 	check(t, s.add(young))
 	s.expect([]*job{owner, young}, []string{"owner", "young"}, nil)
 }
@@ -182,6 +183,24 @@ func TestGangsGetAllTheirGPUs(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("a job of %d GPUs has pods of %v, want %v", gpus, got, want)
 		}
+	}
+}
+
+func TestAJobWithoutGPUsStartsAfterTheGuaranteedOnes(t *testing.T) {
+	s := newScene(t, wholeRecipe, 1, map[string]int64{"ads": 8})
+	pending := []*job{s.submit("prepare", "ads", 0, 0, time.Hour), s.submit("train", "ads", 0, 8, 0)}
+	s.expect(pending, []string{"train", "prepare"}, nil)
+}
+
+func TestASecondRemovalDoesNothing(t *testing.T) {
+	for _, gpus := range []int64{8, 16} {
+		s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 16})
+		old := s.runs("train", "ads", gpus, 0, 0)
+		check(t, s.remove(old))
+		check(t, s.remove(old))
+		namesake := s.submit("train", "ads", 0, gpus, 0)
+		check(t, s.remove(old))
+		s.expect([]*job{namesake}, []string{"train"}, nil)
 	}
 }
 
