@@ -208,15 +208,35 @@ func readPriority(t *table) (int32, error) {
 
 // timeLayouts all begin with the year, because 01/02/2024 is January in some countries and February in others.
 var timeLayouts = []string{
-	time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05", time.DateTime, "2006-01-02 15:04",
-	"2006/01/02 15:04:05", "2006/01/02 15:04",
+	"2006-01-02T15:04:05", "2006-01-02T15:04", time.DateTime, "2006-01-02 15:04", "2006/01/02 15:04:05", "2006/01/02 15:04",
+}
+
+// zoneLayouts spell out UTC and GMT. With the layout MST, time.Parse would take any name that it does not know for UTC.
+var zoneLayouts = []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " Z07", " UTC", " GMT"}
+
+// zoneName matches a last word such as CST or Europe/Paris, but not AM or PM.
+var zoneName = regexp.MustCompile(` [A-Za-z/]{3}\S*$`)
+
+func parseTime(text string) (at time.Time, isTime bool) {
+	if !strings.Contains(text, ":") { // most files have seconds, for which trying every layout would be slow
+		return time.Time{}, false
+	}
+	for _, zone := range zoneLayouts {
+		for _, layout := range timeLayouts {
+			if at, err := time.Parse(layout+zone, text); err == nil {
+				return at, true
+			}
+		}
+	}
+	return time.Time{}, false
 }
 
 func readSubmitTime(t *table) (time.Time, error) {
-	for _, layout := range timeLayouts {
-		if at, err := time.Parse(layout, t.cell(submitColumn)); err == nil {
-			return at, nil
-		}
+	if at, isTime := parseTime(t.cell(submitColumn)); isTime {
+		return at, nil
+	}
+	if _, isTime := parseTime(zoneName.ReplaceAllString(t.cell(submitColumn), "")); isTime {
+		return time.Time{}, t.reject(submitColumn, "names a zone, which can be ambiguous; write only its offset, such as -06:00")
 	}
 	seconds, err := readNumber(t, submitColumn, 0, latestSubmit,
 		"a time such as 2024-01-31 09:00:00, or a number of seconds")

@@ -79,6 +79,28 @@ func TestSpreadsheetsGiveTheSameJobs(t *testing.T) {
 	}
 }
 
+func TestTimesAsDatabasesExportThem(t *testing.T) {
+	for cell, want := range map[string]string{
+		"2024-03-04 11:00:00":                "11:00:00",
+		"2024-03-04 11:00:00+00":             "11:00:00",
+		"2024-03-04 11:00:00.25-06":          "17:00:00.25",
+		"2024-03-04 11:00:00+05:30":          "05:30:00",
+		"2024-03-04 11:00:00 UTC":            "11:00:00",
+		"2024-03-04 11:00:00 GMT":            "11:00:00",
+		"2024-03-04T11:00:00Z":               "11:00:00",
+		"2024-03-04T11:00:00+0100":           "10:00:00",
+		"2024-03-04T11:00+01:00":             "10:00:00",
+		"2024-03-04 11:00:00.000 -0800":      "19:00:00",
+		"2024-03-04 11:00:00.0000000 +01:00": "10:00:00",
+	} {
+		f, err := readJobFile(strings.NewReader(header + cell + ",ads,1,60,0"))
+		check(t, err)
+		if got := f.jobs[0].at.UTC().Format(time.RFC3339Nano); got != "2024-03-04T"+want+"Z" {
+			t.Errorf("%s is read as %s, want %s in UTC", cell, got, want)
+		}
+	}
+}
+
 func TestNotesSayWhatWasNotRead(t *testing.T) {
 	f, err := readJobFile(strings.NewReader("submit,team,gpus,duration,prio\n45352.375,a,1,1,5\n0,a,0,1,5\n"))
 	check(t, err)
@@ -167,6 +189,10 @@ func TestErrorsSayWhere(t *testing.T) {
 		{header + "0,ads,1,60,0.5", "line 2, column 5"},
 		{header + "0,ads,1,60,2000000000", "line 2, column 5"},
 		{header + "01/02/2024 09:00,ads,1,60,0", "a time such as 2024-01-31 09:00:00"},
+		{header + "2024-03-04 11:00:00 CST,ads,1,60,0", `line 2, column 1 (submit): "2024-03-04 11:00:00 CST" names a zone`},
+		{header + "2024-03-04 11:00:00 UTC+1,ads,1,60,0", "write only its offset"},
+		{header + "2024-03-04 11:00:00 PM,ads,1,60,0", "a time such as"},
+		{header + "2024-02-30 11:00:00 UTC,ads,1,60,0", "a time such as"},
 		{header + "1.7E+09,ads,1,60,0", "line 2, column 1"},
 		{header + "1700000000000,ads,1,60,0", "line 2, column 1"},
 		{cleanFile + "2024-01-31 09:00:00,ads,1,60,0", "more than ten years from the time on line 2"},
