@@ -184,3 +184,26 @@ func BenchmarkLargePDB(b *testing.B) {
 		x.tracker.Do(func(*preemption.Cluster) {})
 	}
 }
+
+func TestAnEmptySelectorGetsAWarningOnlyWithoutKeepBudgets(t *testing.T) {
+	b := newBurst(t, 1, 0)
+	tracker, err := stable.NewTracker(preemption.Release137)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tracker.OnAdd(nodeWith("n0", "cpu", "4", "pods", "9"), true)
+	tracker.OnAdd(b.pods[0], true)
+	tracker.OnAdd(b.pdb, true)
+	wantWarnings := func(when string, want int) {
+		tracker.Do(func(c *preemption.Cluster) {
+			if got := c.Warnings(); len(got) != want {
+				t.Errorf("%s: the warnings are %v, want %d", when, got, want)
+			}
+		})
+	}
+	wantWarnings("without KeepBudgets", 1)
+	tracker.KeepBudgets()
+	wantWarnings("with KeepBudgets", 0)
+	tracker.OnUpdate(b.pdb, b.pdb.DeepCopy())
+	wantWarnings("after an update of the PDB", 0)
+}
