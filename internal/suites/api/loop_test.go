@@ -12,7 +12,7 @@ import (
 	"example.com/preemption/internal/testkit/fixture"
 )
 
-// The loop in this file does only what the package comment says under "An Evaluator". No request fails here.
+// The loop in this file does only what the package comment says under "An Evaluator". No eviction fails here.
 
 func TestALoopThatFollowsThePackageComment(t *testing.T) {
 	for _, services := range []int{1, 3, 60} {
@@ -37,6 +37,39 @@ func TestALoopNeedsEachRuleOfThePackageComment(t *testing.T) {
 	}
 }
 
+func TestALoopHoldsTheRoomAfterAFailedBinding(t *testing.T) {
+	for m, want := range map[mistake]int{noMistake: 0, holdsNoRoom: 1} {
+		l := newLoop(t, 1)
+		l.mistake = m
+		l.create(oneCPU("db", 100))
+		urgent := l.create(oneCPU("urgent", 100))
+		urgent.failsToBind = true
+		l.create(oneCPU("batch", 10))
+		l.run(time.Minute)
+		l.wantStarted(urgent, want)
+	}
+}
+
+// The urgent pod evicts a batch pod, because the PDB of the lower service web allows nothing. While that victim
+// terminates, the PDB is deleted and the scheduler restarts. A replica of web would now be the cheaper victim.
+func TestALoopKeepsWaitingAfterARestart(t *testing.T) {
+	for m, want := range map[mistake]int{noMistake: 1, restoresNoNomination: 2, restoresVictimAsDeleted: 2} {
+		l := newLoop(t, 2)
+		l.mistake = m
+		l.createReplica("web")
+		l.createReplica("web")
+		l.create(oneCPU("batch-0", 20))
+		l.create(oneCPU("batch-1", 20))
+		l.run(loopPause)
+		urgent := l.create(oneCPU("urgent", 100))
+		l.run(loopPause)
+		l.must(l.cluster.RemoveBudget("", "web"))
+		l.restart()
+		l.run(time.Minute)
+		l.wantStarted(urgent, want)
+	}
+}
+
 type mistake string
 
 const (
@@ -47,6 +80,10 @@ const (
 	refillsNoPDB      mistake = "refills no PDB"
 	ignoresDeletions  mistake = "keeps a PDB as it is when a pod is deleted"
 	removesNoEndedPod mistake = "removes no pod that has ended"
+
+	holdsNoRoom             mistake = "holds no room after a failed binding"
+	restoresNoNomination    mistake = "restores no nomination"
+	restoresVictimAsDeleted mistake = "restores a victim as merely deleted"
 )
 
 const (
@@ -76,19 +113,26 @@ type loopTask struct {
 	node       string
 	isStopping bool
 	endsAt     time.Time
+
+	failsToBind bool // at the next attempt only
+}
+
+func newLoop(t *testing.T, nodes int) *loop {
+	state := preemption.ClusterState{Release: preemption.Release137}
+	for i := range nodes {
+		room := preemption.Resources{preemption.CPU: podsPerNode, preemption.PodCount: 110}
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: room})
+	}
+	return &loop{t: t, rng: rand.New(rand.NewPCG(1, 1)), now: time.Unix(1e9, 0), cluster: fixture.NewCluster(t, state)}
 }
 
 // playRounds returns the faults of eight rounds. The services fill all but one place each, and their PDBs allow one
 // eviction each. In a round, twice as many urgent pods arrive as there are free places. So half of them have to evict,
 // which is possible only if the services have recovered from the round before. In every third round each
-// service has just lost a replica to its owner, so nobody may be evicted.
+// service has just lost a replica to its owner, so nobody may be evicted. In the last three rounds a binding
+// fails, and the scheduler restarts while pods wait.
 func playRounds(t *testing.T, services int, m mistake) []string {
-	state := preemption.ClusterState{Release: preemption.Release137}
-	for i := range services * (replicaCount + 1) / podsPerNode {
-		room := preemption.Resources{preemption.CPU: podsPerNode, preemption.PodCount: 110}
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: room})
-	}
-	l := &loop{t: t, rng: rand.New(rand.NewPCG(1, 1)), now: time.Unix(1e9, 0), cluster: fixture.NewCluster(t, state)}
+	l := newLoop(t, services*(replicaCount+1)/podsPerNode)
 	for i := range services * replicaCount {
 		l.createReplica(fmt.Sprint("web", i%services))
 	}
@@ -107,7 +151,13 @@ func playRounds(t *testing.T, services int, m mistake) []string {
 		for i := range 2 * services {
 			urgent = append(urgent, l.create(oneCPU(fmt.Sprint("urgent-", round, "-", i), 100)))
 		}
-		l.run(loopGrace + 2*loopPause)
+		isTroubled := round >= 5
+		urgent[0].failsToBind = isTroubled
+		l.run(loopPause)
+		if isTroubled {
+			l.restart()
+		}
+		l.run(loopGrace + loopPause)
 		for _, task := range urgent {
 			if task.node == "" {
 				l.fault("round %d: %s is still pending", round, task.pod.Name)
@@ -131,6 +181,40 @@ func (l *loop) must(err error) {
 	if err != nil {
 		l.t.Fatal(err)
 	}
+}
+
+func (l *loop) wantStarted(task *loopTask, victims int) {
+	l.t.Helper()
+	if task.node == "" || len(l.evicted) != victims {
+		l.t.Errorf("mistake %q: %s is on node %q and the victims are %v, want a node and %d", l.mistake, task.pod.Name, task.node, l.evicted, victims)
+	}
+	if l.mistake == noMistake && len(l.faults) > 0 {
+		l.t.Error(strings.Join(l.faults, "\n"))
+	}
+}
+
+// restart builds a new cluster. A pod keeps only its binding, and what the package comment says to store.
+func (l *loop) restart() {
+	nominations := map[string]string{}
+	for _, n := range l.cluster.Nodes() {
+		for _, nominee := range l.cluster.NominatedTo(n.Name) {
+			nominations[nominee.Name] = n.Name
+		}
+	}
+	state := preemption.ClusterState{Release: l.cluster.Release(), Nodes: l.cluster.Nodes(), DisruptionBudgets: l.cluster.DisruptionBudgets()}
+	for _, task := range l.tasks {
+		p, stored := task.pod.Clone(), l.cluster.Pod("", task.pod.Name)
+		p.NodeName, p.Start = stored.NodeName, stored.Start
+		p.Termination, p.TerminatesAt = stored.Termination, stored.TerminatesAt
+		if l.mistake == restoresVictimAsDeleted && task.isStopping {
+			p.Termination = preemption.TerminatingOther
+		}
+		if l.mistake != restoresNoNomination {
+			p.NominatedNode = nominations[p.Name]
+		}
+		state.Pods = append(state.Pods, p)
+	}
+	l.cluster = fixture.NewCluster(l.t, state)
 }
 
 func (l *loop) create(p *preemption.Pod) *loopTask {
@@ -199,6 +283,13 @@ func (l *loop) decide(task *loopTask) {
 }
 
 func (l *loop) bind(task *loopTask, node string) {
+	if task.failsToBind {
+		task.failsToBind = false
+		if l.mistake != holdsNoRoom {
+			l.must(l.cluster.Nominate(l.cluster.Pod("", task.pod.Name), node))
+		}
+		return
+	}
 	task.node = node
 	if l.count(func(other *loopTask) bool { return other.node == node }) > podsPerNode {
 		l.fault("%s is overbooked", node)
@@ -211,7 +302,7 @@ func (l *loop) bind(task *loopTask, node string) {
 	l.updatePDB(task.pod.Owner.Name)
 }
 
-// evict lets a victim stop within its grace period. Its replacement is created at once.
+// evict lets a victim stop within its grace period. A replica's replacement is created at once.
 func (l *loop) evict(victim *preemption.Pod) {
 	i := slices.IndexFunc(l.tasks, func(task *loopTask) bool { return task.pod.Name == victim.Name })
 	if i < 0 || l.tasks[i].isStopping {
@@ -220,10 +311,13 @@ func (l *loop) evict(victim *preemption.Pod) {
 	}
 	task, service := l.tasks[i], victim.Owner.Name
 	task.isStopping, task.endsAt = true, l.now.Add(loopGrace-time.Duration(l.rng.IntN(20))*time.Second)
+	l.evicted = append(l.evicted, victim)
+	if service == "" {
+		return
+	}
 	if l.healthy(service) < minAvailable {
 		l.fault("evicting %s violates its PDB", victim.Name)
 	}
-	l.evicted = append(l.evicted, victim)
 	l.createReplica(service)
 }
 
