@@ -235,7 +235,7 @@ func TestWidths(t *testing.T) {
 	var dump strings.Builder
 	fmt.Fprintf(&dump, `{"apiVersion":"v1","kind":"Node","metadata":{"name":%q},"status":{"allocatable":{"cpu":"4","pods":"10"}}}`, long("n1"))
 	fmt.Fprintf(&dump, `{"apiVersion":"v1","kind":"Node","metadata":{"name":%q},"spec":{"taints":[{"key":%q,"effect":"NoSchedule"}]},"status":{"allocatable":{"cpu":"4","pods":"10"}}}`, long("n2"), long("taint"))
-	fmt.Fprintf(&dump, `{"apiVersion":"policy/v1","kind":"PodDisruptionBudget","metadata":{"namespace":%q,"name":%q},"spec":{"selector":{}},"status":{"disruptionsAllowed":1}}`, long("ns"), long("budget"))
+	fmt.Fprintf(&dump, `{"apiVersion":"policy/v1","kind":"PodDisruptionBudget","metadata":{"namespace":%q,"name":%q},"spec":{"selector":{"matchLabels":{"a":"b"}}},"status":{"disruptionsAllowed":1}}`, long("ns"), long("budget"))
 	for i := range 2 {
 		fmt.Fprintf(&dump, `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":%q,"name":%q,"labels":{"a":"b"},"ownerReferences":[{"kind":"ReplicaSet","name":%q,"controller":true}]},"spec":{"nodeName":%q,"priority":1,"containers":[{"name":"a","resources":{"requests":{"cpu":"2","example.com/very-special-device":"0"}}}]}}`,
 			long("ns"), long(fmt.Sprint("v", i)), long("owner"), long("n1"))
