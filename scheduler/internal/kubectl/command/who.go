@@ -7,11 +7,14 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/kubectl/dump"
 	"example.com/preemption/scheduler/internal/kubectl/history"
 	"example.com/preemption/scheduler/internal/kubectl/live"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
@@ -109,10 +112,15 @@ func (o *source) withPast(ctx context.Context, s *situation.Situation, t target,
 		return nil
 	}
 	c := *s.Contents
+	var latest *v1.Pod
 	if c.Live {
 		if listed, err := o.contents(func(r *live.Reader) { r.History(ctx, t.namespace) }); err == nil {
 			c.Events = listed.Events
+			latest = dump.Find(listed.Cluster.Pods, t.namespace, t.name)
 		}
+	}
+	if err != nil && latest != nil && kube.Finished(latest) { // a live cluster's situation lacks the finished pods
+		err = situation.HasFinished(latest)
 	}
 	switch past := history.Latest(&c, t.namespace, t.name); {
 	case past != "" && err != nil:
