@@ -14,7 +14,7 @@ import (
 
 // These tests ask the same question on a pool alone, and among foreign nodes whose pods share nothing with the preemptor.
 
-var worlds = flag.Int("worlds", size.ByLevel(3, 12, 36), "how many random pools each test of padding tries")
+var worlds = flag.Int("worlds", size.ByLevel(3, 12, 36), "how many random pools the tests of padding try")
 
 type answer struct {
 	refused, exact bool
@@ -38,10 +38,10 @@ func costOf(violations int, victims []*preemption.Pod) []int64 {
 	return []int64{int64(violations), own, top, int64(len(victims)), sum}
 }
 
-func checkPadding(t *testing.T, idle float64, questionsFor func(*world) questions) {
+func checkPadding(t *testing.T, seeds int, idle float64, questionsFor func(*world) questions) {
 	t.Parallel()
 	asked, plans := 0, 0
-	for seed := range uint64(*worlds) {
+	for seed := range uint64(seeds) {
 		w, foreign := newWorld(seed, idle), 500
 		if seed%5 == 0 {
 			foreign = 5000
@@ -65,7 +65,7 @@ func checkPadding(t *testing.T, idle float64, questionsFor func(*world) question
 }
 
 func TestPaddingCostsAPodNothing(t *testing.T) {
-	checkPadding(t, 0, func(w *world) questions {
+	checkPadding(t, *worlds, 0, func(w *world) questions {
 		list := questions{}
 		for _, kind := range []string{"single", "spread among victims"} {
 			for name, e := range map[string]*preemption.Evaluator{
@@ -83,14 +83,14 @@ func TestPaddingCostsAPodNothing(t *testing.T) {
 }
 
 func TestPaddingCostsEqualMembersNothing(t *testing.T) {
-	checkPadding(t, 0.08, func(w *world) questions {
+	checkPadding(t, *worlds, 0.08, func(w *world) questions {
 		return gangQuestions(t, w, "equal", "within a rack", "affinity", "anti-affinity", "spread")
 	})
 }
 
 // Some attempts for these gangs are made only in a small cluster, so their plans may cost more in a large one.
 func TestPaddingRefusesNoHarderGang(t *testing.T) {
-	checkPadding(t, 0.08, func(w *world) questions {
+	checkPadding(t, *worlds, 0.08, func(w *world) questions {
 		list := gangQuestions(t, w, "launcher", "mixed", "two roles", "slices", "spread among victims")
 		for name, ask := range list {
 			list[name] = func(c *preemption.Cluster) answer {
@@ -123,7 +123,8 @@ func gangQuestions(t *testing.T, w *world, kinds ...string) questions {
 
 func TestPaddingCostsARelocationNothing(t *testing.T) {
 	mover := relocate.Mover{Movable: anyPod}
-	checkPadding(t, 0.2, func(w *world) questions {
+	// Relocations are quick, and few of them are hard enough to show a difference.
+	checkPadding(t, *worlds*5, 0.2, func(w *world) questions {
 		list := questions{}
 		for _, kind := range []string{"single", "equal", "within a rack", "spread", "two roles"} {
 			list[kind] = func(c *preemption.Cluster) answer {
