@@ -74,7 +74,11 @@ func (p *Profile) bindClaim(claim *v1.PersistentVolumeClaim, node *v1.Node) (pro
 		return v.Status.Phase == v1.VolumeBound || !volume.CheckAccessModes(claim, v) || cmp.Or(claim.Spec.VolumeName, v.Name) != v.Name
 	})
 	slices.SortFunc(volumes, func(a, b *v1.PersistentVolume) int { return cmp.Compare(a.Name, b.Name) })
-	pv, err := volume.FindMatchingVolume(claim, volumes, node, nil, node != nil, true)
+	wanted := claim.DeepCopy()
+	if claim.Spec.VolumeName != "" {
+		wanted.Spec.Selector = nil // The controller does not apply it to a named volume.
+	}
+	pv, err := volume.FindMatchingVolume(wanted, volumes, node, nil, node != nil, true)
 	if provisioned = err == nil && pv == nil && claim.Spec.VolumeName == ""; provisioned {
 		pv, err = p.provision(claim, node)
 	}

@@ -51,6 +51,7 @@ func TestAManifestFixesAPendingClaim(t *testing.T) {
 	const inZoneB = ", nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: topology.kubernetes.io/zone, operator: In, values: [b]}]}]}}"
 	for _, c := range []struct{ name, cluster, manifest, victims string }{
 		{"a new volume", classed, disk, "db-0"},
+		{"a named volume need not be selected", podWithPendingClaim("p", ofClassDisk+", volumeName: v, selector: {matchLabels: {a: b}}"), disk, "db-0"},
 		{"a new volume in one zone", classed, fiveGiVolume("v", ofClassDisk+inZoneB), "batch-1 db-0"}, // the replacement of batch-1 evicts too
 		{"a new volume beside a broken driver", classed + class, disk, "db-0"},
 		{"a new volume without a class", classless, fiveGiVolume("v", "") + static(byDefault), "db-0"},

@@ -147,6 +147,10 @@ func (r *claimRetry) match(claim *v1.PersistentVolumeClaim, volumes []*v1.Persis
 // bestVolume returns the volume that the controller would bind a claim to, or nil.
 func (s *Situation) bestVolume(claim *v1.PersistentVolumeClaim, volumes []*v1.PersistentVolume) *v1.PersistentVolume {
 	named := claim.Spec.VolumeName
+	if named != "" { // The controller does not apply a claim's selector to the volume that it names.
+		claim = claim.DeepCopy()
+		claim.Spec.Selector = nil
+	}
 	usable := slices.DeleteFunc(slices.Clone(volumes), func(pv *v1.PersistentVolume) bool {
 		return pv.Status.Phase == v1.VolumeBound || !volume.CheckAccessModes(claim, pv) || named != "" && named != pv.Name
 	})
