@@ -27,4 +27,7 @@
 // [Filters] are the library's built-in filters. They do not cover volumes and device claims;
 // [Unjudged] lists what they overlook in a pod. The module example.com/preemption/scheduler
 // has kube-scheduler's own filters for volumes.
+//
+// Neither [Filters] nor [Unjudged] consider the features that a node declares. The example of
+// [Filters] adds a filter for one.
 package kube

@@ -70,4 +70,9 @@ func (matches affinityRun) Fits() (preemption.Status, error) {
 
 // Unjudged lists the fields of a pod that restrict its placement in ways that
 // [Filters] overlook.
+//
+// It leaves out the fields that need a feature which a node has to declare, such as a restart rule
+// with the action RestartAllContainers. kube-scheduler checks those from 1.36, but [Filters] do
+// not, so they can evict on a node that cannot run the pod. If your nodes declare different
+// features, add a custom filter, as the example of [Filters] does.
 func Unjudged(p *v1.Pod) []string { return stable.Unjudged(p) }

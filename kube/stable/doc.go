@@ -16,5 +16,5 @@
 // [ObjectError] that names the object and the field.
 //
 // The library's built-in filters do not cover volumes and device claims; [Unjudged] lists what they
-// overlook in a pod.
+// overlook in a pod. Neither they nor [Unjudged] consider the features that a node declares.
 package stable
