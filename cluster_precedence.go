@@ -7,9 +7,11 @@ import (
 	"example.com/preemption/internal/reclaim"
 )
 
-// Who gives way to whom, where that depends on priorities, groups and queues together.
+// This file decides whether a preemptor takes precedence over a running or a nominated pod. Without groups and
+// queues, the higher priority wins. The functions here add the exceptions that groups and queues bring.
 
-// standingOf returns the standing of pods of that queue and priority.
+// standingOf returns whether pods of this queue and priority are subject to the quotas, or are outside them because
+// they are system-critical or their queue has ByPriority.
 func (c *Cluster) standingOf(queue string, priority int32) reclaim.Standing {
 	if len(c.queues.list) == 0 {
 		return reclaim.InQuota
@@ -23,8 +25,9 @@ func (c *Cluster) standingOf(queue string, priority int32) reclaim.Standing {
 	return reclaim.InQuota
 }
 
-// protectingPriority returns the priority that protects a victim. With tenants a critical pod keeps its own,
-// which in 1.37 its group's would replace.
+// protectingPriority returns the priority that a preemptor has to exceed to evict a victim. That is normally the
+// victim's own. But in 1.37 a group's priority replaces that of its pods, so a low group could expose a
+// system-critical pod. With tenants, such a pod's priority therefore counts instead.
 func (c *Cluster) protectingPriority(v *Victim) int32 {
 	rank := v.Priority
 	if v.Kind == KindPod || !c.follows(criticalPodsKeepPriority) {
@@ -38,13 +41,18 @@ func (c *Cluster) protectingPriority(v *Victim) int32 {
 	return rank
 }
 
-// isOutsideQuotas reports whether a victim is outside the quotas.
+// isOutsideQuotas reports whether a victim is system-critical or in a queue with ByPriority, so that no guarantee
+// gives a right to evict it.
 func (c *Cluster) isOutsideQuotas(v *Victim) bool {
 	return c.standingOf(v.Pods[0].Queue, c.protectingPriority(v)) != reclaim.InQuota
 }
 
-// outranks is the priority rule without Eligible: a victim has a strictly lower priority, unless it is
-// reclaimed or anybody may wait for it. Reclaiming takes two queues and two pods that are inside the quotas.
+// outranks reports whether priorities allow the preemptor to evict a victim. It does not ask Eligible. The victim
+// needs a strictly lower priority, with three exceptions:
+//
+//   - anyPriority is set, and the victim is not system-critical.
+//   - The victim is terminating, and any preemptor may wait for it.
+//   - The two are in different queues and both are subject to the quotas, so that guarantees decide instead.
 func (c *Cluster) outranks(preemptor *Pod, anyPriority bool, v *Victim) bool {
 	priority := preemptor.Priority
 	if c.protectingPriority(v) < ceiling(priority, anyPriority) || c.anyPriorityMayAwait(v.Pods[0]) {
@@ -54,8 +62,9 @@ func (c *Cluster) outranks(preemptor *Pod, anyPriority bool, v *Victim) bool {
 		c.standingOf(preemptor.Queue, priority) == reclaim.InQuota
 }
 
-// checkNotRaised returns an error if a pod is to be deleted only because the cluster has missed that its priority was
-// raised. Other changes in place pass, because programs that make them may work.
+// checkNotRaised guards against a caller who has raised a pod's priority in place, without calling UpdatePod. The
+// cluster still has the old priority, and may have chosen the pod as a victim for that reason alone. That is an
+// error. Other changes in place are not reported, because programs that make them may work correctly.
 func (c *Cluster) checkNotRaised(preemptor *Pod, anyPriority bool, deleted []*Pod) error {
 	for _, p := range deleted {
 		if p.Priority < ceiling(preemptor.Priority, anyPriority) {
@@ -70,20 +79,22 @@ func (c *Cluster) checkNotRaised(preemptor *Pod, anyPriority bool, deleted []*Po
 	return nil
 }
 
-// anyPriorityMayAwait reports whether a preemptor of any priority may wait for a pod's room. With tenants that is
-// true of every terminating pod, because the alternative is to evict a running one while room is on its way.
-// Such a pod is a victim by itself, and Eligible says whether it is stuck.
+// anyPriorityMayAwait reports whether a preemptor of any priority may wait for a pod to terminate. With tenants that
+// is true of every terminating pod, because otherwise a running pod would be evicted although capacity is about to
+// become free. Such a pod counts as a victim of its own, apart from its group. Eligible can still reject it as stuck.
 func (c *Cluster) anyPriorityMayAwait(p *Pod) bool {
 	return p.Termination != NotTerminating && c.follows(waitingIsFree)
 }
 
-// awaits reports whether a preemptor waits for an evicted pod on its nominated node.
+// awaits reports whether a preemptor of this priority may wait for a victim that is terminating on its nominated
+// node.
 func (c *Cluster) awaits(priority int32, anyPriority bool, v *Victim) bool {
 	return v.Priority < ceiling(priority, anyPriority) || c.anyPriorityMayAwait(v.Pods[0])
 }
 
-// ownGroups returns a test for the victims with a running pod of the members' groups, or of an atomic
-// group that these are part of. It returns nil if there can be none, or kube-scheduler's rules apply.
+// ownGroups returns a function that reports whether evicting a victim would hurt the preemptor's own job. That is so
+// if the victim has a running pod of a member's group, or of an atomic group that contains a member's group. It
+// returns nil if no such victim can exist, or if the cluster follows kube-scheduler, which has no such rule.
 func (c *Cluster) ownGroups(members ...*Pod) func(*Victim) bool {
 	var own []groupKey
 	for _, m := range members {
@@ -101,7 +112,7 @@ func (c *Cluster) ownGroups(members ...*Pod) func(*Victim) bool {
 	}
 	runs := func(p *Pod) bool { return p.Group != "" && p.Termination == NotTerminating }
 	return func(v *Victim) bool {
-		if v.Group != "" { // its pods are not read unless it is an own group, because it may be large
+		if v.Group != "" { // a group may be large, so compare its key before reading its pods
 			unit := groupKey{v.Kind, objectKey{v.Pods[0].Namespace, v.Group}}
 			return slices.Contains(own, unit) && slices.ContainsFunc(v.Pods, runs)
 		}
@@ -111,8 +122,9 @@ func (c *Cluster) ownGroups(members ...*Pod) func(*Victim) bool {
 	}
 }
 
-// nomineePriority returns the priority at which a nominated pod holds its place. A gang evicts at its
-// group's priority, so it has to hold at that too, or its victims would come back in turn.
+// nomineePriority returns the priority with which a nominated pod defends its nomination. A gang evicts with its
+// group's priority, so its nominated members need that priority too. Otherwise the replacements of its victims could
+// take the freed capacity back.
 func (c *Cluster) nomineePriority(p *Pod) int32 {
 	if p.Group == "" || !c.follows(groupsRaisePriority) {
 		return p.Priority
@@ -123,8 +135,9 @@ func (c *Cluster) nomineePriority(p *Pod) int32 {
 	return p.Priority
 }
 
-// nomineesMayBlockHigherPriority reports whether a nominee may hold its place against a higher priority, which the
-// engine's table does not know.
+// nomineesMayBlockHigherPriority reports whether some nominated pod might keep its nomination against a preemptor
+// whose priority is higher than its own. Queues and group priorities can cause that. The engine's table knows
+// neither, because it only compares the priorities of pods.
 func (c *Cluster) nomineesMayBlockHigherPriority() bool {
 	if len(c.nominations) == 0 || !c.follows(groupsRaisePriority) {
 		return false
@@ -137,9 +150,14 @@ func (c *Cluster) nomineesMayBlockHigherPriority() bool {
 	return false
 }
 
-// yields is the function of that name with what groups and queues add: outside the quotas a
-// nomination yields to a higher priority, and a ByPriority pod takes the place of one that borrows.
-// The rules between tenants have the last word; see [nominees].
+// yields reports whether a nominated pod gives up its reserved capacity to a preemptor of this priority. The nominee
+// needs a lower priority, and one of these has to hold:
+//
+//   - The two are in one queue, or the preemptor is system-critical. The package's function yields checks that.
+//   - The nominee is outside the quotas.
+//   - The preemptor's queue has ByPriority, and the nominee would be borrowing once it ran.
+//
+// The rules between tenants can override this answer; see [nominees].
 func (c *Cluster) yields(nominated, preemptor *Pod, priority int32) bool {
 	at := c.nomineePriority(nominated)
 	switch {
