@@ -8,7 +8,7 @@ import (
 
 // In a rollout, a new pod arrives while an old one is leaving exactly the room that it needs. So with [Evaluator.WaitFor]
 // the last step of a decision asks whether waiting is enough: whether the pod, or every member of a gang, fits once the
-// awaited pods are gone. docs/waiting.md has the same six rules, with examples.
+// awaited pods are gone. docs/waiting.md has the same six rules.
 //
 //  1. A pod waits, on any node, rather than evict a pod or overtake a nominee. A free node comes before a wait.
 //  2. A nominated pod keeps its node for as long as waiting there is enough.
