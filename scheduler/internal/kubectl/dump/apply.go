@@ -94,7 +94,7 @@ func toolOf(x metav1.Object) (tool string, recorded bool) {
 		return byHelm, false
 	case x.GetAnnotations()[v1.LastAppliedConfigAnnotation] != "": // also for what helm template printed
 		return byKubectl, true
-	case x.GetLabels()["kustomize.toolkit.fluxcd.io/name"] != "" || managedByArgoCD(x):
+	case managedByFlux(x) || managedByArgoCD(x):
 		return byServerSide, false
 	case x.GetLabels()["app.kubernetes.io/managed-by"] == "Helm":
 		return byHelm, false
@@ -107,14 +107,19 @@ func managedByHelm(x metav1.Object) bool {
 	return x.GetAnnotations()[releaseAnnotation] != "" && !managedByArgoCD(x)
 }
 
+func managedByFlux(x metav1.Object) bool {
+	return x.GetLabels()["kustomize.toolkit.fluxcd.io/name"] != ""
+}
+
 func managedByArgoCD(x metav1.Object) bool {
 	return x.GetAnnotations()["argocd.argoproj.io/tracking-id"] != "" ||
 		x.GetLabels()["argocd.argoproj.io/instance"] != ""
 }
 
-// requiredField matches a field that every manifest states: a workload's selector, a Job's restartPolicy
-// or a RuntimeClass's handler. A controller that applies only a few fields does not own it.
-var requiredField = regexp.MustCompile(`"f:(selector|restartPolicy|handler)"`)
+// requiredField matches a field that every manifest states: a workload's selector, a Job's restartPolicy,
+// a RuntimeClass's handler or a StorageClass's provisioner. A controller that applies only a few fields
+// does not own it.
+var requiredField = regexp.MustCompile(`"f:(selector|restartPolicy|handler|provisioner)"`)
 
 // applyingManager returns the field manager that applies the object's manifest on the server, or "".
 func applyingManager(x metav1.Object) string {

@@ -4,6 +4,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	nodev1 "k8s.io/api/node/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -81,11 +82,11 @@ var fieldsKept = &keep{below: map[string]*keep{
 	},
 }}
 
-// TrimManagedFields frees the managedFields of any object but a workload or a RuntimeClass, whose
-// next manifest they decide about. They are most of an object's memory.
+// TrimManagedFields frees the managedFields of any object but a workload, a RuntimeClass or a StorageClass,
+// whose next manifest they decide about. They are most of an object's memory.
 func TrimManagedFields(x metav1.Object) {
 	switch x.(type) {
-	case *appsv1.Deployment, *appsv1.ReplicaSet, *appsv1.StatefulSet, *appsv1.DaemonSet, *batchv1.Job, *nodev1.RuntimeClass:
+	case *appsv1.Deployment, *appsv1.ReplicaSet, *appsv1.StatefulSet, *appsv1.DaemonSet, *batchv1.Job, *nodev1.RuntimeClass, *storagev1.StorageClass:
 	default:
 		x.SetManagedFields(nil)
 	}
