@@ -9,6 +9,7 @@ import (
 const (
 	ofClassDisk   = "storageClassName: disk"
 	markedDefault = `, annotations: {storageclass.kubernetes.io/is-default-class: "true"}`
+	inZoneB       = ", nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: topology.kubernetes.io/zone, operator: In, values: [b]}]}]}}"
 )
 
 func fiveGiSpec(fields string) string {
@@ -47,8 +48,8 @@ func TestAManifestFixesAPendingClaim(t *testing.T) {
 	static := func(class string) string {
 		return strings.Replace(class, "example.com", "kubernetes.io/no-provisioner", 1)
 	}
+	const onlyInB = "allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [b]}]}]"
 	const delayed = "volumeBindingMode: WaitForFirstConsumer"
-	const inZoneB = ", nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: topology.kubernetes.io/zone, operator: In, values: [b]}]}]}}"
 	for _, c := range []struct{ name, cluster, manifest, victims string }{
 		{"a new volume", classed, disk, "db-0"},
 		{"a named volume need not be selected", podWithPendingClaim("p", ofClassDisk+", volumeName: v, selector: {matchLabels: {a: b}}"), disk, "db-0"},
@@ -63,6 +64,7 @@ func TestAManifestFixesAPendingClaim(t *testing.T) {
 		{"a new class", classed, class, "db-0"},
 		{"a class that has been deleted", asked + storageClassDoc("other", ""), class, "db-0"},
 		{"a new default class", classless, byDefault, "db-0"},
+		{"a new default class for one zone", classless, storageClassDoc("disk"+markedDefault, onlyInB), "batch-1 db-0"},
 		{"a class becomes the default", classless + class, byDefault, "db-0"},
 		{"a delayed class becomes the default", classless + storageClassDoc("disk", delayed), storageClassDoc("disk"+markedDefault, delayed), "db-0"},
 		{"the default class has an old volume", classless + static(class) + disk, static(byDefault), "db-0"},
@@ -106,11 +108,14 @@ func TestANewClaimGetsANewVolumeBeforeAPendingClaim(t *testing.T) {
 		claims := "volumeClaimTemplates: [{metadata: {name: data}, " + fiveGiSpec(ofClassDisk) + "}],"
 		return workloadDoc("StatefulSet", "db", "replicas: "+replicas+", "+claims, classlessTemplate("db", 1, ""))
 	}
+	inB := fiveGiVolume("v", ofClassDisk+inZoneB)
 	own := emptyNodes + withStatus(fiveGiClaim("data-db-0", ofClassDisk), "phase: Pending")
 	runCases(t, []commandCase{
 		{"a claim", cluster, disk + fiveGiClaim("data", ofClassDisk) + userOfClaim, "simulate", 0, "^1 pod started.*default/p may get it first"},
 		{"a claim template", cluster, disk + set("1"), "simulate", 0, "^1 pod started.*default/p may get it first"},
 		{"a volume for each", cluster, disk + fiveGiVolume("w", ofClassDisk) + set("1"), "simulate", 0, "^2 pods started"},
+		{"a default class provisions for the pending claim", emptyNodes + podWithPendingClaim("p", ""),
+			storageClassDoc("disk"+markedDefault, "") + inB + set("1"), "simulate", 0, "^2 pods started.*db-0 +is placed on b1"},
 		{"its own claim is pending", own, disk + set("1"), "simulate", 0, "^1 pod started"},
 		{"the second member waits for the first", own, disk + set("2"), "simulate", 1, "^1 pod started"},
 	})

@@ -3,36 +3,76 @@ package situation
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/component-helpers/storage/volume"
 	"k8s.io/utils/ptr"
 
+	"example.com/preemption/scheduler"
 	"example.com/preemption/scheduler/internal/kubectl/admission"
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
 
-// A claimRetry is the volume controller's next pass over the cluster's pending claims, once the manifest is applied.
-// A claim for which nothing has changed stays pending, because its driver may be broken.
+// A claimRetry is the volume controller's next pass over the cluster's pending and lost claims, once the manifest is
+// applied. A claim for which nothing has changed stays pending, because its driver may be broken.
 type claimRetry struct {
-	ledger     *Ledger
-	newVolumes []*v1.PersistentVolume
-	taken      sets.Set[string] // the names of volumes
+	ledger         *Ledger
+	taken          sets.Set[string] // the names of volumes
+	free, freeNew  *volumePool      // all volumes and the manifest's new ones, unless they are taken
+	newEvenIfTaken *volumePool
 }
 
-// retryPendingClaims binds the pending claims that the manifest fixes. The controller retries them only every
-// 15 seconds, but tries a new claim at once. So the manifest's own claims are assumed to get their volumes first.
-func (l *Ledger) retryPendingClaims() error {
+// retryPendingClaims returns the situation's objects after the pass, and whether it has changed any. The controller
+// retries a claim only every 15 seconds, but tries a new claim at once. So the manifest's own claims, which the ledger
+// has, are assumed to get their volumes first.
+func (l *Ledger) retryPendingClaims() (objects scheduler.Objects, isChanged bool) {
 	s := l.situation
-	pending := slices.DeleteFunc(slices.Clone(s.objects.PersistentVolumeClaims), isBound)
-	if len(pending) == 0 {
-		return nil
+	objects = s.objects
+	if !slices.ContainsFunc(objects.PersistentVolumeClaims, isUnbound) {
+		return objects, false
 	}
-	r := claimRetry{ledger: l, newVolumes: s.newVolumes(), taken: sets.New[string]()}
+	r := newClaimRetry(l)
+	objects.PersistentVolumeClaims = slices.Clone(objects.PersistentVolumeClaims)
+	bound := map[string]*v1.PersistentVolume{}
+	for i, old := range objects.PersistentVolumeClaims {
+		if isBound(old) {
+			continue
+		}
+		claim, pv := r.fixed(old)
+		if claim == nil {
+			r.noteLostVolume(old)
+			continue
+		}
+		if pv != nil {
+			claim, pv = boundTogether(claim, pv)
+			bound[pv.Name] = pv
+			r.taken.Insert(pv.Name)
+		}
+		objects.PersistentVolumeClaims[i] = claim
+		isChanged = true
+	}
+	others := slices.DeleteFunc(slices.Clone(objects.PersistentVolumes), func(pv *v1.PersistentVolume) bool { return bound[pv.Name] != nil })
+	objects.PersistentVolumes = slices.AppendSeq(others, maps.Values(bound)) // The profile ignores their order.
+	return objects, isChanged
+}
+
+// newClaimRetry starts with the volumes taken that the manifest's claims and StatefulSets get.
+func newClaimRetry(l *Ledger) *claimRetry {
+	s := l.situation
+	taken, newVolumes := sets.New[string](), s.newVolumes()
+	r := &claimRetry{
+		ledger:         l,
+		taken:          taken,
+		free:           newVolumePool(s.objects.PersistentVolumes, taken),
+		freeNew:        newVolumePool(newVolumes, taken),
+		newEvenIfTaken: newVolumePool(newVolumes, nil),
+	}
 	for _, claim := range s.Manifest.Claims {
 		r.markVolumeOf(claim)
 	}
@@ -41,24 +81,15 @@ func (l *Ledger) retryPendingClaims() error {
 			r.reserveVolumes(w, set)
 		}
 	}
-	for _, claim := range pending {
-		fixed := r.fixed(claim)
-		if fixed == nil {
-			r.noteLostVolume(claim)
-			continue
-		}
-		if err := l.addClaim(fixed); err != nil {
-			return err
-		}
-		r.markVolumeOf(fixed)
-	}
-	return nil
+	return r
 }
 
 // isBound also accepts a handwritten claim, which names its volume but has no phase.
 func isBound(claim *v1.PersistentVolumeClaim) bool {
 	return claim.Spec.VolumeName != "" && claim.Status.Phase != v1.ClaimPending
 }
+
+func isUnbound(claim *v1.PersistentVolumeClaim) bool { return !isBound(claim) }
 
 // newVolumes returns the volumes that the manifest creates.
 func (s *Situation) newVolumes() []*v1.PersistentVolume {
@@ -95,7 +126,7 @@ func (r *claimRetry) reserveVolumes(w *dump.Workload, set *appsv1.StatefulSet) {
 			if existing != nil && isBound(existing) {
 				continue
 			}
-			pv := r.match(claim, objects.PersistentVolumes)
+			pv := r.match(claim, r.free)
 			if existing != nil || pv == nil {
 				break
 			}
@@ -104,60 +135,44 @@ func (r *claimRetry) reserveVolumes(w *dump.Workload, set *appsv1.StatefulSet) {
 	}
 }
 
-// fixed returns what the manifest makes of a pending claim, or nil if it stays as it is. The order of the steps is
-// that of the controller's syncUnboundClaim: a volume without a class comes before the default class.
-func (r *claimRetry) fixed(old *v1.PersistentVolumeClaim) *v1.PersistentVolumeClaim {
+// fixed returns what the manifest makes of a pending claim, or nil if it stays as it is. It also returns the claim's
+// volume, unless the claim has to wait for a pod. The order of the steps is that of the controller's syncUnboundClaim:
+// a volume without a class comes before the default class.
+func (r *claimRetry) fixed(old *v1.PersistentVolumeClaim) (*v1.PersistentVolumeClaim, *v1.PersistentVolume) {
 	s := r.ledger.situation
-	claim, volumes := s.updatedClaim(old), r.newVolumes
+	claim, volumes := s.updatedClaim(old), r.freeNew
 	if claim.Spec.VolumeName != old.Spec.VolumeName {
-		volumes = s.objects.PersistentVolumes
+		volumes = r.free
 	}
 	if pv := r.match(claim, volumes); pv != nil {
-		claim.Spec.VolumeName = pv.Name
-		return claim
+		return claim, pv
 	}
 	claim = admission.Claim(claim, s.objects.StorageClasses)
 	if claim.Spec.VolumeName != "" || !s.hasNewClass(old, claim) {
-		return nil
+		return nil, nil
 	}
-	if pv := r.match(claim, s.objects.PersistentVolumes); pv != nil {
-		claim.Spec.VolumeName = pv.Name
-		return claim
+	class := s.classOf(claim)
+	if pv := r.match(claim, r.free); pv != nil || waitsForPod(class) {
+		return claim, pv
 	}
-	if class := s.classOf(claim); waitsForPod(class) || provisions(class, claim) {
-		return claim
+	if !provisions(class, claim) {
+		return nil, nil
 	}
-	return nil
+	s.noteUnknownZone(claim)
+	return claim, provisionedVolume(class, claim)
 }
 
 // noteLostVolume warns if a claim stays pending only because another one has taken a new volume.
 func (r *claimRetry) noteLostVolume(claim *v1.PersistentVolumeClaim) {
-	s := r.ledger.situation
-	if pv := s.bestVolume(claim, r.newVolumes); pv != nil {
-		s.Note("the new volume %s is assumed to go to another claim, but the pending claim %s/%s may get it first", pv.Name, claim.Namespace, claim.Name)
+	if pv := r.match(claim, r.newEvenIfTaken); pv != nil {
+		r.ledger.situation.Note("the new volume %s is assumed to go to another claim, but the pending claim %s/%s may get it first",
+			pv.Name, claim.Namespace, claim.Name)
 	}
 }
 
-// match returns the best volume that is not taken, or nil.
-func (r *claimRetry) match(claim *v1.PersistentVolumeClaim, volumes []*v1.PersistentVolume) *v1.PersistentVolume {
-	free := slices.DeleteFunc(slices.Clone(volumes), func(pv *v1.PersistentVolume) bool { return r.taken.Has(pv.Name) })
-	return r.ledger.situation.bestVolume(claim, free)
-}
-
-// bestVolume returns the volume that the controller would bind a claim to, or nil.
-func (s *Situation) bestVolume(claim *v1.PersistentVolumeClaim, volumes []*v1.PersistentVolume) *v1.PersistentVolume {
-	named := claim.Spec.VolumeName
-	if named != "" { // The controller does not apply a claim's selector to the volume that it names.
-		claim = claim.DeepCopy()
-		claim.Spec.Selector = nil
-	}
-	usable := slices.DeleteFunc(slices.Clone(volumes), func(pv *v1.PersistentVolume) bool {
-		return pv.Status.Phase == v1.VolumeBound || !volume.CheckAccessModes(claim, pv) || named != "" && named != pv.Name
-	})
-	slices.SortFunc(usable, func(a, b *v1.PersistentVolume) int { return cmp.Compare(a.Name, b.Name) })
-	isDelayed := named == "" && waitsForPod(s.classOf(claim))
-	pv, _ := volume.FindMatchingVolume(claim, usable, nil, nil, isDelayed, true) // an invalid selector matches nothing
-	return pv
+// match returns the volume that the controller would bind a claim to, or nil.
+func (r *claimRetry) match(claim *v1.PersistentVolumeClaim, volumes *volumePool) *v1.PersistentVolume {
+	return volumes.best(claim, waitsForPod(r.ledger.situation.classOf(claim)))
 }
 
 // updatedClaim returns a copy of a claim with the class and the volume that the manifest names for it. The API server
@@ -198,4 +213,36 @@ func waitsForPod(class *storagev1.StorageClass) bool {
 // provisions reports whether a class makes a volume for a claim. Drivers refuse a claim that has a selector.
 func provisions(class *storagev1.StorageClass, claim *v1.PersistentVolumeClaim) bool {
 	return class != nil && class.Provisioner != volume.NotSupportedProvisioner && claim.Spec.Selector == nil
+}
+
+// provisionedVolume returns the volume that a class makes before the claim's pod has a node. Its zone cannot be known,
+// so it is accessible wherever the class allows.
+func provisionedVolume(class *storagev1.StorageClass, claim *v1.PersistentVolumeClaim) *v1.PersistentVolume {
+	name := fmt.Sprintf("pvc~%s~%s", claim.Namespace, claim.Name) // No real volume has such a name.
+	spec := v1.PersistentVolumeSpec{StorageClassName: class.Name, AccessModes: claim.Spec.AccessModes}
+	spec.CSI = &v1.CSIPersistentVolumeSource{Driver: class.Provisioner, VolumeHandle: name}
+	var allowed v1.NodeSelector
+	for _, topology := range class.AllowedTopologies {
+		var term v1.NodeSelectorTerm
+		for _, label := range topology.MatchLabelExpressions {
+			requirement := v1.NodeSelectorRequirement{Key: label.Key, Operator: v1.NodeSelectorOpIn, Values: label.Values}
+			term.MatchExpressions = append(term.MatchExpressions, requirement)
+		}
+		allowed.NodeSelectorTerms = append(allowed.NodeSelectorTerms, term)
+	}
+	if len(allowed.NodeSelectorTerms) > 0 {
+		spec.NodeAffinity = &v1.VolumeNodeAffinity{Required: &allowed}
+	}
+	return &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}
+}
+
+// boundTogether returns copies of a claim and a volume, as they are once the controller has bound them.
+func boundTogether(claim *v1.PersistentVolumeClaim, pv *v1.PersistentVolume) (*v1.PersistentVolumeClaim, *v1.PersistentVolume) {
+	claim, pv = claim.DeepCopy(), pv.DeepCopy()
+	claim.Spec.VolumeName = pv.Name
+	claim.Status.Phase = v1.ClaimBound
+	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, volume.AnnBindCompleted, "yes")
+	pv.Spec.ClaimRef = &v1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID}
+	pv.Status.Phase = v1.VolumeBound
+	return claim, pv
 }
