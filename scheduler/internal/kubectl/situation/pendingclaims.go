@@ -86,7 +86,7 @@ func newClaimRetry(l *Ledger) *claimRetry {
 
 // isBound also accepts a handwritten claim, which names its volume but has no phase.
 func isBound(claim *v1.PersistentVolumeClaim) bool {
-	return claim.Spec.VolumeName != "" && claim.Status.Phase != v1.ClaimPending
+	return claim.Spec.VolumeName != "" && claim.Status.Phase != v1.ClaimPending && claim.Status.Phase != v1.ClaimLost
 }
 
 func isUnbound(claim *v1.PersistentVolumeClaim) bool { return !isBound(claim) }

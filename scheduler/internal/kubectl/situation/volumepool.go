@@ -118,6 +118,10 @@ func (p *volumePool) candidates(claim *v1.PersistentVolumeClaim) []*v1.Persisten
 
 // CanBind reports whether the volume controller accepts a volume for a claim that is pending or lost.
 func CanBind(claim *v1.PersistentVolumeClaim, pv *v1.PersistentVolume) bool {
+	if claim.Status.Phase == v1.ClaimLost { // The controller's syncBoundClaim checks nothing else.
+		ref := pv.Spec.ClaimRef
+		return pv.Name == claim.Spec.VolumeName && (ref == nil || ref.UID != "" && ref.UID == claim.UID)
+	}
 	if claim.Spec.VolumeName != "" { // The controller does not apply a claim's selector to the volume that it names.
 		claim = claim.DeepCopy()
 		claim.Spec.Selector = nil
