@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/storage/volume"
 
 	"example.com/preemption"
@@ -32,6 +33,8 @@ func volumeDetail(s *situation.Situation, pod *preemption.Pod, n *preemption.Nod
 			details = append(details, fmt.Sprintf("claim %s is ReadWriteOncePod and in use by %s", claim.Name, someOf(s.Plugins.Users(claim))))
 		case claim.Spec.VolumeName == "" && (says("unbound immediate") || says("persistent volumes to bind") || says("free storage")):
 			details = append(details, unbound(s, claim))
+		case says("unbound immediate") && !metav1.HasAnnotation(claim.ObjectMeta, volume.AnnBindCompleted):
+			details = append(details, fmt.Sprintf("claim %s names volume %s, %s", claim.Name, claim.Spec.VolumeName, whyNotBound(claim, s.Volume(claim))))
 		case says("PersistentVolume's node affinity") || says("volume node affinity") || says("volume zone") || says("VolumeBinding"):
 			details = append(details, elsewhere(s.Volume(claim), claim, n.Node))
 		}
@@ -58,6 +61,27 @@ func unbound(s *situation.Situation, claim *v1.PersistentVolumeClaim) string {
 		return fmt.Sprintf("claim %s has no volume, and StorageClass %s provides them only in %s", claim.Name, name, someOf(allowed))
 	}
 	return fmt.Sprintf("claim %s has no volume, and StorageClass %s has none for it", claim.Name, name)
+}
+
+// whyNotBound describes the volume that a pending claim names. The volume is that of the input, and may be nil.
+func whyNotBound(claim *v1.PersistentVolumeClaim, pv *v1.PersistentVolume) string {
+	if pv == nil {
+		return "which is not in the input"
+	}
+	ref := pv.Spec.ClaimRef
+	isForAnother := ref != nil && !volume.IsVolumeBoundToClaim(pv, claim)
+	hasSameName := ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
+	switch {
+	case pv.DeletionTimestamp != nil:
+		return "which is being deleted"
+	case pv.Status.Phase == v1.VolumeReleased || isForAnother && hasSameName:
+		return "whose spec.claimRef still names an earlier claim"
+	case isForAnother:
+		return fmt.Sprintf("which belongs to claim %s/%s", ref.Namespace, ref.Name)
+	case pv.Status.Phase == v1.VolumeAvailable && !situation.CanBind(claim, pv):
+		return "whose size, class or modes do not suit it"
+	}
+	return "but is not bound to it"
 }
 
 var zoneLabels = []string{v1.LabelTopologyZone, v1.LabelTopologyRegion, v1.LabelFailureDomainBetaZone, v1.LabelFailureDomainBetaRegion}
