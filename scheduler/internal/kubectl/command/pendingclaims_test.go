@@ -70,6 +70,7 @@ func TestAManifestFixesAPendingClaim(t *testing.T) {
 		{"the default class has an old volume", classless + static(class) + disk, static(byDefault), "db-0"},
 		{"the claim gets a class", classless + class, fiveGiClaim("p", ofClassDisk), "db-0"},
 		{"the claim gets a class and a volume", classless + disk, fiveGiClaim("p", ofClassDisk+", volumeName: v"), "db-0"},
+		{"a new claim names the volume in vain", classed, disk + fiveGiClaim("q", "storageClassName: other, volumeName: v"), "db-0"},
 
 		{"a small volume", classed + class, strings.Replace(disk, "5Gi", "4Gi", 1), ""},
 		{"a read-only volume", classed + class, strings.Replace(disk, "ReadWriteOnce", "ReadOnlyMany", 1), ""},
