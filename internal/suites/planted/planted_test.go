@@ -1,0 +1,107 @@
+package planted
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/attempts"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
+)
+
+// TestPlansAreCloseToThePlantedOnes logs the figures of docs/performance.md if it runs with FULL_TESTS=1 and -v.
+func TestPlansAreCloseToThePlantedOnes(t *testing.T) {
+	// The jobs have to be hard enough to notice the loss of either of these attempts.
+	notYetNeeded := []string{"the cheapest nodes first", "roles apart"}
+	jobs := size.ByLevel(40, 160, 1000)
+	var asFew int
+	var worst float64
+	var higher []uint64
+	for seed := range uint64(jobs) {
+		w := newWorld(seed)
+		if err := w.checkLegal(w.planted, w.victims); err != nil {
+			t.Fatalf("seed %d, %s: the planted plan is illegal: %v", seed, w, err)
+		}
+		var hook attempts.Hook
+		r := w.decide(t, &hook)
+		if err := w.checkAnswer(r); err != nil {
+			t.Errorf("seed %d, %s: %v", seed, w, err)
+		}
+		notYetNeeded = slices.DeleteFunc(notYetNeeded, func(attempt string) bool {
+			return hook.Winner == attempt && w.checkAnswer(w.decide(t, &attempts.Hook{Skip: attempt})) != nil
+		})
+		if len(r.Delete) <= len(w.victims) {
+			asFew++
+		}
+		if slices.ContainsFunc(r.Delete, func(p *preemption.Pod) bool { return p.Priority > lowPriority }) {
+			higher = append(higher, seed)
+		}
+		worst = max(worst, float64(len(r.Delete))/float64(len(w.victims)))
+	}
+	if len(notYetNeeded) > 0 {
+		t.Errorf("no job needs the attempts %q", notYetNeeded)
+	}
+	// The low pods make room for the gang and no more. Several attempts never move a member that they have placed, so
+	// one member may be left without such a node. docs/gangs.md states that limit.
+	if len(higher) > jobs/50 {
+		t.Errorf("the seeds %v evict a higher priority than needed, want at most one job in fifty", higher)
+	}
+	t.Logf("%d of %d answers have no more victims than the planted plan, the worst has %.2f times as many, and %d evict a higher priority",
+		asFew, jobs, worst, len(higher))
+}
+
+// decide asks BestPlacement with the advised settings.
+func (w *world) decide(t *testing.T, hook *attempts.Hook) *preemption.GangResult {
+	t.Helper()
+	e := preemption.Evaluator{
+		Budgets: preemption.BudgetsRespected, Eligible: preemption.SpareStuck(now, 2*time.Minute),
+		SpareLastReplicas: true, CountNominees: true,
+	}
+	r, err := e.PreemptGroup(attempts.With(fixture.Strict(t), hook), fixture.NewCluster(t, *w.state), w.gang, preemption.BestPlacement{})
+	if err != nil {
+		t.Fatalf("%s: %v", w, err)
+	}
+	return r
+}
+
+// checkAnswer wants a legal plan that evicts at most a quarter more pods than the planted one.
+func (w *world) checkAnswer(r *preemption.GangResult) error {
+	if r.Outcome != preemption.OutcomePreempt {
+		return fmt.Errorf("the outcome is %s: %s", r.Outcome, r.Reason)
+	}
+	if err := w.checkLegal(r.Assignments, r.Delete); err != nil {
+		return err
+	}
+	if 4*len(r.Delete) > 5*len(w.victims) {
+		return fmt.Errorf("it evicts %d pods, but %d are enough", len(r.Delete), len(w.victims))
+	}
+	return nil
+}
+
+func (w *world) checkLegal(assignments []preemption.Assignment, victims []*preemption.Pod) error {
+	l := w.layoutWithout(victims)
+	for _, a := range assignments {
+		if a.Node == nil || !l.isFeasible(a.Pod, a.Node) {
+			return fmt.Errorf("%s has no feasible node", a.Pod)
+		}
+		l.add(a.Pod, a.Node)
+	}
+	evicted := make(map[string]int32) // by job or service
+	for _, p := range victims {
+		evicted[p.Labels["job"]]++
+	}
+	for _, pdb := range w.state.DisruptionBudgets {
+		if evicted[pdb.Name] > pdb.Allowed {
+			return fmt.Errorf("it violates the PDB %s", pdb.Name)
+		}
+	}
+	for _, p := range w.state.Pods {
+		if p.Group != "" && evicted[p.Group] > 0 && !slices.Contains(victims, p) {
+			return fmt.Errorf("%s stays without the rest of its job", p)
+		}
+	}
+	return nil
+}
