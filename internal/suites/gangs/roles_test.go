@@ -146,17 +146,22 @@ func TestSpreadGangOfAThousandWithAMaster(t *testing.T) {
 	newGPUSite(313, 1008).wantVictims(t, 1000, spreadByZone("job", role("master", 1, 8, 88), role("worker", 999, 8, 80)))
 }
 
-func TestSpreadGangWithAMasterAmongQueues(t *testing.T) {
+// The head and the loaders request no GPUs, so they can evict a borrower only after the workers are placed. But their spread
+// has to hold in the gang's own order, so only a placer finds a plan. Each worker and each CPU node needs one victim.
+func TestSpreadGangWithLoadersAmongQueues(t *testing.T) {
 	s := newGPUSite(30, 48)
 	s.state.Queues = []*preemption.Queue{{Name: "ml", Guarantee: preemption.Resources{"gpu": 1000}}, {Name: "other"}}
+	for _, n := range s.state.Nodes[16*30:] {
+		s.state.Pods = append(s.state.Pods, &preemption.Pod{Name: n.Name, NodeName: n.Name, Priority: 10, Requests: preemption.Resources{"cpu": 96}})
+	}
 	for _, p := range s.state.Pods {
 		p.Queue = "other"
 	}
-	members := spreadByZone("job", role("master", 1, 8, 88), role("worker", 31, 8, 80))
+	members := spreadByZone("job", role("head", 1, 0, 8), role("loader", 3, 0, 16), role("worker", 32, 8, 80))
 	for _, m := range members {
 		m.Queue = "ml"
 	}
-	s.wantVictims(t, 32, members)
+	s.wantVictims(t, 35, members)
 }
 
 func TestTwoRolesThatEachSpread(t *testing.T) {
