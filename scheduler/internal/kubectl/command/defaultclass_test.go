@@ -51,11 +51,16 @@ func TestApplyingAClassAgainKeepsAMarkThatWasSetByHand(t *testing.T) {
 		return `, kubectl.kubernetes.io/last-applied-configuration: '{"metadata":{"annotations":{` + annotations + `}}}'`
 	}
 	managedBy := func(entries ...string) string { return "managedFields: [" + strings.Join(entries, ", ") + "]" }
-	entry := func(manager, operation, field string) string {
-		return fmt.Sprintf(`{manager: %s, operation: %s, fieldsType: FieldsV1, fieldsV1: {"f:%s": {}}}`, manager, operation, field)
+	entry := func(manager, operation string, fields ...string) string {
+		return fmt.Sprintf(`{manager: %s, operation: %s, fieldsType: FieldsV1, fieldsV1: {%s}}`, manager, operation, strings.Join(fields, ", "))
 	}
+	const (
+		provisioner = `"f:provisioner": {}`
+		mark        = `"f:metadata": {"f:annotations": {"f:` + defaultMark + `": {}}}`
+		label       = `"f:metadata": {"f:labels": {"f:team": {}}}`
+	)
 	const ofHelm, isBetaDefault = ", meta.helm.sh/release-name: r", betaDefaultMark + `: "true"`
-	helm, patch := entry("helm", "Update", "provisioner"), entry("kubectl-patch", "Update", "metadata")
+	patch, labelling := entry("kubectl-patch", "Update", mark), entry("kubectl-label", "Update", label)
 	unmarked := zonalClass("b", "", "")
 	for _, c := range []struct {
 		name, annotations, meta, manifest string
@@ -65,20 +70,20 @@ func TestApplyingAClassAgainKeepsAMarkThatWasSetByHand(t *testing.T) {
 		{"the beta mark", isBetaDefault + lastApplied(""), "", unmarked, true, false},
 		{"the last manifest had only the other mark", defaultIsTrue + lastApplied(`"`+betaDefaultMark+`":"true"`), "", unmarked, true, false},
 		{"the manifest switches off only the other mark", isBetaDefault + lastApplied(""), "", zonalClass("b", defaultMark+`: "false"`, ""), true, false},
-		{"kubectl create", defaultIsTrue, managedBy(entry("kubectl-create", "Update", "provisioner")), unmarked, true, false},
+		{"kubectl create", defaultIsTrue, managedBy(entry("kubectl-create", "Update", provisioner, mark)), unmarked, true, false},
 		{"an unknown tool", defaultIsTrue, "", unmarked, true, true},
-		{"Helm", defaultIsTrue + ofHelm, "", unmarked, true, true},
-		{"Helm and a patch", defaultIsTrue + ofHelm, managedBy(helm, patch), unmarked, true, true},
+		{"Helm and a patch", defaultIsTrue + ofHelm, managedBy(entry("helm", "Update", provisioner), patch), unmarked, true, false},
+		{"server-side apply and a patch", defaultIsTrue, managedBy(entry("kubectl", "Apply", provisioner), patch), unmarked, true, false},
 
 		{"the last manifest had the mark", defaultIsTrue + lastApplied(`"`+defaultMark+`":"true"`), "", unmarked, false, false},
 		{"the last manifest had the beta mark", isBetaDefault + lastApplied(`"`+betaDefaultMark+`":"true"`), "", unmarked, false, false},
 		{"the manifest says false", defaultIsTrue + lastApplied(""), "", zonalClass("b", defaultMark+`: "false"`, ""), false, false},
 		{"the manifest says null", defaultIsTrue + lastApplied(""), "", zonalClass("b", defaultMark+": null", ""), false, false},
 		{"a hook creates the class again", defaultIsTrue + lastApplied(""), "", zonalClass("b", preInstall, ""), false, false},
-		{"only Helm has changed the class", defaultIsTrue + ofHelm, managedBy(helm), unmarked, false, false},
-		{"only server-side apply has changed it", defaultIsTrue, managedBy(entry("kubectl", "Apply", "provisioner")), unmarked, false, false},
+		{"Helm has set the mark", defaultIsTrue + ofHelm, managedBy(entry("helm", "Update", provisioner, mark), labelling), unmarked, false, false},
+		{"server-side apply has set it", defaultIsTrue, managedBy(entry("kubectl", "Apply", provisioner, mark), labelling), unmarked, false, false},
 		{"Flux", defaultIsTrue, "labels: {kustomize.toolkit.fluxcd.io/name: k}", unmarked, false, false},
-		{"a chart moves the mark", defaultIsTrue + ofHelm, "", unmarked + zonalClass("a", defaultIsTrue, ""), false, true},
+		{"Helm without managedFields", defaultIsTrue + ofHelm, "", unmarked, false, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			// The claim gets the older default a, unless b keeps its mark.

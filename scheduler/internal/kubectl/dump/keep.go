@@ -35,12 +35,12 @@ func dropping(names ...string) *keep {
 	return k
 }
 
-// Of managedFields only the owners of a workload's spec matter. The fields dropped below f:spec
-// are those of pods.
+// Of managedFields only the owners of a workload's spec and of a StorageClass's annotations matter. The fields
+// dropped below f:spec are those of pods.
 var metadataKept = &keep{
 	drop: map[string]bool{"selfLink": true},
 	below: map[string]*keep{"managedFields": {below: map[string]*keep{"fieldsV1": {
-		drop:  map[string]bool{"f:metadata": true, "f:status": true},
+		drop:  map[string]bool{"f:status": true},
 		below: map[string]*keep{"f:spec": dropping("f:containers", "f:initContainers", "f:volumes")},
 	}}}},
 }

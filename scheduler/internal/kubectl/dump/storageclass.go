@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"time"
@@ -28,7 +29,6 @@ func (a *application) mergeStorageClasses() {
 			newest = old.CreationTimestamp.Time
 		}
 	}
-	statesDefault := slices.ContainsFunc(classes, IsDefaultStorageClass)
 	for _, class := range classes {
 		old := Find(existing, "", class.Name)
 		if old == nil || a.hookOf(class).replaces() || Forced(old, class) {
@@ -40,7 +40,7 @@ func (a *application) mergeStorageClasses() {
 			if old.Annotations[mark] != "true" || metav1.HasAnnotation(class.ObjectMeta, mark) {
 				continue
 			}
-			stays, isCertain := markStays(old, mark, statesDefault)
+			stays, isCertain := markStays(old, mark)
 			outcome := "lose"
 			if stays {
 				outcome = "keep"
@@ -54,19 +54,24 @@ func (a *application) mergeStorageClasses() {
 	}
 }
 
-// markStays reports whether a class keeps a default mark that the manifest lacks. Tools remove a mark that their last
-// manifest has set, and leave one that was set by hand. statesDefault says whether the manifest marks any class.
-func markStays(old *storagev1.StorageClass, mark string, statesDefault bool) (stays, isCertain bool) {
+// markStays reports whether a class keeps a default mark that the manifest lacks. A tool removes a mark that its last
+// manifest has set, and leaves one that was set by hand. Without a record, this assumes what it does for a workload's
+// fields: only Helm, Flux and Argo CD remove the mark.
+func markStays(old *storagev1.StorageClass, mark string) (stays, isCertain bool) {
 	tool, recorded := toolOf(old)
-	if tool == byKubectl && applyingManager(old) == "" {
+	switch {
+	case tool == byKubectl && applyingManager(old) == "":
 		lastApplied := metadataOf(piece{json: []byte(old.Annotations[v1.LastAppliedConfigAnnotation])})
 		return !metav1.HasAnnotation(*lastApplied, mark), recorded
-	}
-	hasOneManager := len(old.ManagedFields) == 1 // Then the tool itself has set the mark.
-	if hasOneManager || managedByFlux(old) {     // Flux also undoes what kubectl has changed.
+	case managedByFlux(old): // Flux also undoes what kubectl has changed.
 		return false, true
 	}
-	// The input does not show the last manifest. A mark that was set by hand is missing at every upgrade, but a chart
-	// drops its own only once, usually to give it to another class.
-	return !statesDefault, false
+	setByHand := slices.ContainsFunc(old.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		return ownsField(entry, mark) && !ownsField(entry, "provisioner") // The tool has set the provisioner.
+	})
+	return setByHand, len(old.ManagedFields) > 0
+}
+
+func ownsField(entry metav1.ManagedFieldsEntry, name string) bool {
+	return entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.GetRawBytes(), []byte(`"f:`+name+`"`))
 }
