@@ -10,7 +10,7 @@ import (
 	"example.com/preemption/internal/testkit/site"
 )
 
-// A launcher outside the workers' rack must not make BestPlacement try every rack member by member.
+// For a large gang of several roles, BestPlacement must not place hundreds of members one by one. That would take seconds.
 
 // jobInOneRack returns a full cluster of 300 racks with one empty CPU node, and 128 workers that need a whole rack. With
 // a launcher, the gang also needs that CPU node.
@@ -36,11 +36,6 @@ func jobInOneRack(withLauncher bool) (*preemption.ClusterState, *preemption.Gang
 	return &state, g
 }
 
-func allSteps(effort *preemption.GangEffort) int64 {
-	exact, sets, members := effort.Steps()
-	return exact + sets + members + effort.StepsForParts()
-}
-
 // stepsForJobInOneRack returns the steps and the number of victims of BestPlacement.
 func stepsForJobInOneRack(t *testing.T, withLauncher bool) (steps int64, victims int) {
 	state, g := jobInOneRack(withLauncher)
@@ -49,7 +44,7 @@ func stepsForJobInOneRack(t *testing.T, withLauncher bool) (steps int64, victims
 	if err != nil {
 		t.Fatal(err)
 	}
-	return allSteps(effort), len(r.Delete)
+	return effort.AllSteps(), len(r.Delete)
 }
 
 func TestLauncherOutsideTheRackAddsFewSteps(t *testing.T) {
@@ -68,7 +63,7 @@ type stepDeadline struct {
 }
 
 func (d stepDeadline) Err() error {
-	if allSteps(d.effort) > d.steps {
+	if d.effort.AllSteps() > d.steps {
 		return context.DeadlineExceeded
 	}
 	return nil
@@ -94,6 +89,40 @@ func TestDeadlineLeavesTimeToSpareLastReplicas(t *testing.T) {
 	for _, p := range decide(&preemption.Evaluator{SpareLastReplicas: true}).Delete {
 		if slices.Contains(cheapest, p) {
 			t.Fatalf("the last replica %s is evicted", p)
+		}
+	}
+}
+
+// For these gangs, placing members one by one would take up to several seconds. They have a plan without that.
+func TestRolesApartGivesUpOnLargeGangs(t *testing.T) {
+	s := site.Site{Seed: 1, Nodes: 2000, NodesPerRack: 16}
+	c := fixture.NewCluster(t, s.State())
+	towardsWorkers := func(key string) []preemption.PodAffinityTerm {
+		return []preemption.PodAffinityTerm{{TopologyKey: key, Selector: &preemption.Selector{MatchLabels: map[string]string{"job": "train"}}}}
+	}
+	for name, k := range map[string]struct {
+		helpers              int
+		ofWorkers, ofHelpers preemption.Constraints
+	}{
+		"workers in one zone, and many loaders":    {helpers: 250, ofWorkers: preemption.Constraints{PodAffinity: towardsWorkers("zone")}},
+		"a launcher that avoids the workers' rack": {helpers: 1, ofHelpers: preemption.Constraints{PodAntiAffinity: towardsWorkers("rack")}},
+		"a launcher that avoids the workers' zone": {helpers: 1, ofHelpers: preemption.Constraints{PodAntiAffinity: towardsWorkers("zone")}},
+	} {
+		g := s.Gang(site.Equal, k.helpers+256, 8)
+		for _, m := range g.Members[:k.helpers] {
+			m.Labels, m.Requests, m.Constraints = nil, preemption.Resources{preemption.CPU: 1000}, &k.ofHelpers
+		}
+		for _, m := range g.Members[k.helpers:] {
+			m.Constraints = &k.ofWorkers
+		}
+		effort := preemption.GangEffortAt(0)
+		r, err := effort.PreemptGroup(strictContext(t), new(preemption.Evaluator), c, g, preemption.BestPlacement{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkRoom(t, c, r)
+		if steps := effort.AllSteps(); steps > preemption.GangSteps/2 {
+			t.Errorf("%s: the searches took %d steps, want at most %d", name, steps, preemption.GangSteps/2)
 		}
 	}
 }

@@ -183,6 +183,24 @@ func TestWorkersInOneRackAndALauncherOutside(t *testing.T) {
 	}
 }
 
+// The filter rules out the cheapest rack, which the search over sets would choose for the workers. The next cheapest needs
+// two victims on each node. A placer would follow the first worker into a rack that has only one cheap node.
+func TestWorkersInOneRackUnderACustomFilter(t *testing.T) {
+	s := newGPUSite(40, 16)
+	s.fill(s.addNode("gpu", 0), 1)
+	for range 16 {
+		s.fill(s.addNode("gpu", 40), 2)
+	}
+	avoidsRack := preemption.PodsFilter("AvoidsRack", true, func(_ *preemption.Pod, n *preemption.Node, _ []*preemption.Pod) preemption.Status {
+		return refusedIf(n.Labels["rack"] == "gpu39")
+	})
+	x := &smallCase{state: *s.state, gang: gangOf(role("launcher", 1, 0, 4), inOneRack(role("worker", 16, 8, 80)))}
+	x.addFilter(avoidsRack)
+	if r := x.decide(t, x.cluster(t), preemption.BestPlacement{}); len(r.Delete) != 32 {
+		t.Errorf("the gang evicts %d pods, want 32", len(r.Delete))
+	}
+}
+
 // The last rack has twelve cheap nodes for the workers. The master has no affinity, so it can take a cheap node elsewhere.
 func TestMasterLeavesTheWorkersRackForACheaperNode(t *testing.T) {
 	for _, release := range []preemption.Release{preemption.Release137, preemption.Release138} {
