@@ -84,6 +84,8 @@ func TestManagedFieldsDecide(t *testing.T) {
 			"name: web, managedFields: ["+entries+"], "+mark+"}", 1)
 	}
 	web, byHand := webOf("Deployment", plainSpec), entry("kubectl-edit", "Update", "", selector)
+	const labeller = `{manager: labeller, operation: Apply, apiVersion: apps/v1, fieldsType: FieldsV1, ` +
+		`fieldsV1: {"f:metadata": {"f:labels": {"f:selector": {}, "f:handler": {}, "f:provisioner": {}}}}}, `
 	const removed, kept = "^1 pod started.*updated, as by server-side apply", "^0 pods started"
 	cases := []commandCase{
 		{"the manifest had it", installed("", applier(app+", "+selector)), web, "simulate", 0, removed},
@@ -93,6 +95,7 @@ func TestManagedFieldsDecide(t *testing.T) {
 			"simulate", 0, kept},
 		{"a controller applied it", installed("", entry("tuner", "Apply", "", selector)+applier(app)), web,
 			"simulate", 0, kept},
+		{"a controller applied only labels", installed("", labeller+applier(app+", "+selector)), web, "simulate", 0, removed},
 		{"nobody applies on the server", installed("", byHand), web, "simulate", 0, kept},
 	}
 	runCases(t, append(cases, commandCase{"a field of a later release", cases[0].cluster,

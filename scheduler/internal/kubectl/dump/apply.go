@@ -116,16 +116,24 @@ func managedByArgoCD(x metav1.Object) bool {
 		x.GetLabels()["argocd.argoproj.io/instance"] != ""
 }
 
-// requiredField matches a field that every manifest states: a workload's selector, a Job's restartPolicy,
-// a RuntimeClass's handler or a StorageClass's provisioner. A controller that applies only a few fields
-// does not own it.
-var requiredField = regexp.MustCompile(`"f:(selector|restartPolicy|handler|provisioner)"`)
+var requiredInSpec = regexp.MustCompile(`"f:(selector|restartPolicy)"`)
+
+// ownsRequiredField reports whether a manager has set a field that every manifest states: a workload's selector, a Job's
+// restartPolicy, a RuntimeClass's handler or a StorageClass's provisioner. A controller that sets only a few fields has
+// not, even if one of them is a label with such a name.
+func ownsRequiredField(entry metav1.ManagedFieldsEntry) bool {
+	if entry.FieldsV1 == nil {
+		return false
+	}
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) // Anything but an object owns no field.
+	return fields["f:handler"] != nil || fields["f:provisioner"] != nil || requiredInSpec.Match(fields["f:spec"])
+}
 
 // applyingManager returns the field manager that applies the object's manifest on the server, or "".
 func applyingManager(x metav1.Object) string {
 	for _, entry := range x.GetManagedFields() {
-		applies := entry.Operation == metav1.ManagedFieldsOperationApply && entry.FieldsV1 != nil
-		if applies && requiredField.Match(entry.FieldsV1.GetRawBytes()) {
+		if entry.Operation == metav1.ManagedFieldsOperationApply && ownsRequiredField(entry) {
 			return entry.Manager
 		}
 	}

@@ -67,11 +67,11 @@ func markStays(old *storagev1.StorageClass, mark string) (stays, isCertain bool)
 		return false, true
 	}
 	setByHand := slices.ContainsFunc(old.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
-		return ownsField(entry, mark) && !ownsField(entry, "provisioner") // The tool has set the provisioner.
+		return ownsAnnotation(entry, mark) && !ownsRequiredField(entry) // The tool has set the required fields.
 	})
 	return setByHand, len(old.ManagedFields) > 0
 }
 
-func ownsField(entry metav1.ManagedFieldsEntry, name string) bool {
+func ownsAnnotation(entry metav1.ManagedFieldsEntry, name string) bool {
 	return entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.GetRawBytes(), []byte(`"f:`+name+`"`))
 }
