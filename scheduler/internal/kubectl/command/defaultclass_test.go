@@ -38,7 +38,11 @@ func TestTheNewestDefaultClassWins(t *testing.T) {
 		{"a hook creates the older class again", storedA + olderB, zonalClass("b", defaultIsTrue+", "+preInstall, "") + user, "explain -o name", 0, inB},
 		{"Argo CD creates the older class again", storedA + olderB, forced + user, "explain -o name", 0, inB},
 		{"the beta mark is enough", storedA, zonalClass("b", defaultMark+`: "false", `+betaDefaultMark+`: "true"`, "") + user, "explain -o name", 0, inB},
+		{"a claim before the first default", fullNodes, user + b, "explain -o name", 0, inB},
+		{"a claim before a hook's class", storedA, user + zonalClass("b", defaultIsTrue+", "+preInstall, ""), "explain -o name", 0, inB},
 
+		{"a claim before the new class", storedA, user + b, "explain -o name", 0, inA},
+		{"a claim before the old class loses its mark", storedA, user + zonalClass("a", defaultMark+`: "false"`, "") + b, "explain -o name", 0, inA},
 		{"the older class is applied again", storedA + olderB, b + user, "explain -o name", 0, inA},
 		{"an older class becomes a default", storedA + zonalClass("b", "", createdIn(2024)), b + user, "explain -o name", 0, inA},
 		{"a new class without the mark", storedA, zonalClass("b", "", "") + user, "explain -o name", 0, inA},

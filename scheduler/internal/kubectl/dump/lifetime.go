@@ -6,6 +6,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	v1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -56,23 +57,34 @@ func (c *Contents) with(objects *Contents, state func(metav1.Object) presence) *
 	return &result
 }
 
-// findRangesInForce says which LimitRanges admit each of the manifest's claims. Unlike a controller's pod,
-// a claim is created at once, so a LimitRange that comes after it does not bound it.
-func (a *application) findRangesInForce() {
-	a.rangesInForce = map[identity][]*v1.LimitRange{}
-	ranges := &Contents{LimitRanges: a.others.LimitRanges}
+// findRulesInForce says which rules admit each of the manifest's claims. Unlike a controller's pod, a claim is created
+// at once. So a LimitRange that comes after it does not bound it, and a later default class does not replace an old one.
+func (a *application) findRulesInForce() {
+	a.rulesInForce = map[identity]ClaimRules{}
+	rules := &Contents{LimitRanges: a.others.LimitRanges}
+	rules.Plugins.StorageClasses = a.others.Plugins.StorageClasses
 	for _, claim := range a.Claims {
 		id, own := claimIdentity(claim), a.hookOf(claim)
 		state := func(x metav1.Object) presence {
 			order := a.hookOf(x).start().compare(own.start())
-			isAbove := slices.Contains(a.rangesAbove[id], x.(*v1.LimitRange))
-			if order > 0 || order == 0 && !isAbove {
+			if order > 0 || order == 0 && !a.rulesAbove[id].has(x) {
 				return notYet
 			}
 			return a.presenceFor(&Workload{hook: own}, x)
 		}
-		a.rangesInForce[id] = a.before.with(ranges, state).LimitRanges
+		inForce := a.before.with(rules, state)
+		a.rulesInForce[id] = ClaimRules{inForce.LimitRanges, inForce.Plugins.StorageClasses}
 	}
+}
+
+func (r ClaimRules) has(x metav1.Object) bool {
+	switch x := x.(type) {
+	case *v1.LimitRange:
+		return slices.Contains(r.LimitRanges, x)
+	case *storagev1.StorageClass:
+		return slices.Contains(r.StorageClasses, x)
+	}
+	return false
 }
 
 // setSurroundings says which objects admit the pods of a workload, and which object they lack.
