@@ -50,6 +50,22 @@ func TestTheNewestDefaultClassWins(t *testing.T) {
 	})
 }
 
+// Each manifest lists the claim above the classes.
+func TestFluxAndArgoCDApplyClassesBeforeClaims(t *testing.T) {
+	const inA, inB = "^pod/db-0\n", "^pod/batch-1\n"
+	ofFlux := fullNodes + zonalClass("a", defaultIsTrue, "labels: {kustomize.toolkit.fluxcd.io/name: storage}")
+	ofArgoCD := fullNodes + zonalClass("a", defaultIsTrue+", argocd.argoproj.io/tracking-id: storage", "")
+	user, b := fiveGiClaim("data", "")+podOfClaim, zonalClass("b", defaultIsTrue, "")
+	switchToB := zonalClass("a", defaultMark+`: "false"`, "") + b
+	hookUser := fiveGiClaim("data, annotations: {argocd.argoproj.io/hook: PreSync}", "") + podOfClaim
+	runCases(t, []commandCase{
+		{"Flux", ofFlux, user + switchToB, "explain -o name", 0, inB},
+		{"Argo CD", ofArgoCD, user + switchToB, "explain -o name", 0, inB},
+		{"Flux manages only a class of another manifest", ofFlux, user + b, "explain -o name", 0, inA},
+		{"the claim is an earlier hook", ofArgoCD, hookUser + switchToB, "explain -o name", 0, inA},
+	})
+}
+
 func TestApplyingAClassAgainKeepsAMarkThatWasSetByHand(t *testing.T) {
 	lastApplied := func(annotations string) string {
 		return `, kubectl.kubernetes.io/last-applied-configuration: '{"metadata":{"annotations":{` + annotations + `}}}'`

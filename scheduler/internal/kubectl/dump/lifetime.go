@@ -63,11 +63,16 @@ func (a *application) findRulesInForce() {
 	a.rulesInForce = map[identity]ClaimRules{}
 	rules := &Contents{LimitRanges: a.others.LimitRanges}
 	rules.Plugins.StorageClasses = a.others.Plugins.StorageClasses
+	classesComeFirst := a.appliesClassesFirst()
 	for _, claim := range a.Claims {
 		id, own := claimIdentity(claim), a.hookOf(claim)
+		earlier := a.rulesAbove[id]
+		if classesComeFirst {
+			earlier.StorageClasses = rules.Plugins.StorageClasses
+		}
 		state := func(x metav1.Object) presence {
 			order := a.hookOf(x).start().compare(own.start())
-			if order > 0 || order == 0 && !a.rulesAbove[id].has(x) {
+			if order > 0 || order == 0 && !earlier.has(x) {
 				return notYet
 			}
 			return a.presenceFor(&Workload{hook: own}, x)

@@ -54,6 +54,15 @@ func (a *application) mergeStorageClasses() {
 	}
 }
 
+// appliesClassesFirst reports whether the manifest updates a StorageClass that Flux or Argo CD manages. Unlike kubectl,
+// those tools sort a manifest by kind, so its classes come before its claims.
+func (a *application) appliesClassesFirst() bool {
+	return slices.ContainsFunc(a.others.Plugins.StorageClasses, func(class *storagev1.StorageClass) bool {
+		old := Find(a.before.Plugins.StorageClasses, "", class.Name)
+		return old != nil && (managedByFlux(old) || managedByArgoCD(old))
+	})
+}
+
 // markStays reports whether a class keeps a default mark that the manifest lacks. A tool removes a mark that its last
 // manifest has set, and leaves one that was set by hand. Without a record, this assumes what it does for a workload's
 // fields: only Helm, Flux and Argo CD remove the mark.
