@@ -48,8 +48,8 @@ func (s gpuSite) addNode(pool string, rack int) *preemption.Node {
 	return n
 }
 
-// fill runs equal pods of priority 10 that take all GPUs of a node.
-func (s gpuSite) fill(n *preemption.Node, pods int64) {
+// fill runs equal pods of priority 10 that take all GPUs of a node, and returns them.
+func (s gpuSite) fill(n *preemption.Node, pods int64) []*preemption.Pod {
 	for range pods {
 		name := fmt.Sprint("pod-", len(s.state.Pods))
 		s.state.Pods = append(s.state.Pods, &preemption.Pod{
@@ -57,6 +57,7 @@ func (s gpuSite) fill(n *preemption.Node, pods int64) {
 			Requests: preemption.Resources{"cpu": 80 / pods, "gpu": 8 / pods},
 		})
 	}
+	return s.state.Pods[len(s.state.Pods)-int(pods):]
 }
 
 // role returns equal members. They select the pool with GPUs if they request any, and otherwise the CPU nodes.
@@ -150,18 +151,23 @@ func TestSpreadGangOfAThousandWithAMaster(t *testing.T) {
 // has to hold in the gang's own order, so only a placer finds a plan. Each worker and each CPU node needs one victim.
 func TestSpreadGangWithLoadersAmongQueues(t *testing.T) {
 	s := newGPUSite(30, 48)
-	s.state.Queues = []*preemption.Queue{{Name: "ml", Guarantee: preemption.Resources{"gpu": 1000}}, {Name: "other"}}
 	for _, n := range s.state.Nodes[16*30:] {
 		s.state.Pods = append(s.state.Pods, &preemption.Pod{Name: n.Name, NodeName: n.Name, Priority: 10, Requests: preemption.Resources{"cpu": 96}})
 	}
+	members := spreadByZone("job", role("head", 1, 0, 8), role("loader", 3, 0, 16), role("worker", 32, 8, 80))
+	s.addQueues(members)
+	s.wantVictims(t, 35, members)
+}
+
+// addQueues makes all running pods borrow from the members' queue.
+func (s gpuSite) addQueues(members []*preemption.Pod) {
+	s.state.Queues = []*preemption.Queue{{Name: "ml", Guarantee: preemption.Resources{"gpu": 1000}}, {Name: "other"}}
 	for _, p := range s.state.Pods {
 		p.Queue = "other"
 	}
-	members := spreadByZone("job", role("head", 1, 0, 8), role("loader", 3, 0, 16), role("worker", 32, 8, 80))
 	for _, m := range members {
 		m.Queue = "ml"
 	}
-	s.wantVictims(t, 35, members)
 }
 
 func TestTwoRolesThatEachSpread(t *testing.T) {
@@ -209,6 +215,14 @@ func TestMasterLeavesTheWorkersRackForACheaperNode(t *testing.T) {
 		s.fill(s.addNode("gpu", 0), 1)
 		s.wantVictims(t, 13, role("master", 1, 8, 88), inOneRack(role("worker", 12, 8, 80)))
 	}
+}
+
+func TestMasterLeavesTheWorkersRackAmongQueues(t *testing.T) {
+	s := newGPUSite(60, 12)
+	s.fill(s.addNode("gpu", 0), 1)
+	members := slices.Concat(role("master", 1, 8, 88), inOneRack(role("worker", 12, 8, 80)))
+	s.addQueues(members)
+	s.wantVictims(t, 13, members)
 }
 
 // Each running job has one pod in each of 30 racks, and all pods use the same host port. Any one job is enough.
