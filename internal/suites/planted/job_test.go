@@ -16,6 +16,7 @@ const (
 	cpuLauncher    roles = "a launcher on a CPU node"
 	headAndLoaders roles = "a head and loaders on CPU nodes"
 	learners       roles = "a second role with GPUs"
+	leaders        roles = "slices that each need a rack, and have a larger leader"
 )
 
 // The rules say how the members relate to each other. Each string is the key of a node label, or empty.
@@ -78,9 +79,19 @@ func drawJob(r *rand.Rand) job {
 	return j
 }
 
-// A role is a number of equal members. Without a pool they may go to any node.
+// Slices have a rack each, so the job's rules can only be about hosts and zones.
+var rulesOfSlices = []rules{{}, {hostPort: true}, {antiAffinity: "host"}, {within: "zone"}}
+
+func drawSlices(r *rand.Rand) job {
+	return job{workers: 28, roles: leaders, rules: oneOf(r, rulesOfSlices...), scope: wholeJob}
+}
+
+const workersPerSlice = 7
+
+// A role is a number of equal members. Without a pool they may go to any node, and without a slice to any rack.
 type role struct {
 	name, pool string
+	slice      string
 	count      int
 	gpus, cpus int64
 }
@@ -88,6 +99,15 @@ type role struct {
 func (j job) allRoles() []role {
 	workers := role{name: "worker", pool: "gpu", count: j.workers, gpus: 8, cpus: 80}
 	switch j.roles {
+	case leaders:
+		var list []role
+		for i := range j.workers / workersPerSlice {
+			slice := fmt.Sprint("slice-", i)
+			list = append(list,
+				role{name: slice + "-leader", pool: "gpu", slice: slice, count: 1, gpus: 8, cpus: 88},
+				role{name: slice + "-worker", pool: "gpu", slice: slice, count: workersPerSlice, gpus: 8, cpus: 80})
+		}
+		return list
 	case largerMaster:
 		return []role{{name: "master", pool: "gpu", count: 1, gpus: 8, cpus: 88}, workers}
 	case launcher:
@@ -124,6 +144,10 @@ func (j job) member(r role, index int) *preemption.Pod {
 		j.rules.applyTo(m, selecting("job", gangName))
 	case j.scope == eachRole || r.name == "worker":
 		j.rules.applyTo(m, selecting("role", r.name))
+	}
+	if r.slice != "" {
+		m.Labels["slice"] = r.slice
+		m.Constraints.PodAffinity = []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: selecting("slice", r.slice)}}
 	}
 	return m
 }

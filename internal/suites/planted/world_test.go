@@ -17,6 +17,7 @@ const (
 	atomicJobs workload = "atomic jobs"
 	withPDBs   workload = "single pods with PDBs"
 	withQueues workload = "atomic jobs of a borrowing queue"
+	scattered  workload = "atomic jobs that are scattered over the racks"
 )
 
 // BestPlacement skips its slow attempts if the members times the nodes exceed this; see isSmall in gang_strategy.go.
@@ -28,6 +29,9 @@ const nodesPerRack = 18
 const lowPriority = 10
 
 var now = time.Unix(1_800_000_000, 0)
+
+// A scattered job has one pod on each of this many nodes.
+const nodesPerScatteredJob = 16
 
 // A world is a full cluster and a gang. Each node of the planted plan runs one large pod of a low priority. The other
 // nodes run many small pods, or parts of large jobs.
@@ -51,12 +55,18 @@ func (w *world) String() string {
 		w.job, len(w.state.Nodes), w.workload, w.otherPriority, w.cpuRacks)
 }
 
+// A family says which jobs and workloads are drawn.
+type family struct {
+	drawJob   func(*rand.Rand) job
+	workloads []workload
+}
+
 // newWorld draws jobs until one has a place in the empty cluster.
-func newWorld(seed uint64) *world {
+func (f family) newWorld(seed uint64) *world {
 	r := rand.New(rand.NewPCG(seed, 25))
 	for {
 		w := &world{
-			job: drawJob(r), workload: oneOf(r, singlePods, atomicJobs, withPDBs, withQueues),
+			job: f.drawJob(r), workload: oneOf(r, f.workloads...),
 			cpuRacks: oneOf(r, false, true), otherPriority: oneOf[int32](r, lowPriority, 90),
 			random: r, state: &preemption.ClusterState{Release: preemption.Release137},
 		}
@@ -143,7 +153,7 @@ func (w *world) fill() {
 	}
 }
 
-func (w *world) hasAtomicJobs() bool { return w.workload == atomicJobs || w.workload == withQueues }
+func (w *world) hasAtomicJobs() bool { return w.workload != singlePods && w.workload != withPDBs }
 
 func hasGPUs(n *preemption.Node) bool { return n.Allocatable["gpu"] > 0 }
 
@@ -159,8 +169,12 @@ func (w *world) fillPlantedNodes(nodes []*preemption.Node) {
 			w.run(n, "sweep", lowPriority, 8, 80)
 		}
 	}
-	for pair := range slices.Chunk(withGPUs, 2) {
-		w.runAtomicJob(pair, lowPriority)
+	size := 2
+	if w.workload == scattered {
+		size = nodesPerScatteredJob
+	}
+	for nodes := range slices.Chunk(withGPUs, size) {
+		w.runAtomicJob(nodes, lowPriority)
 	}
 }
 
@@ -177,10 +191,14 @@ func (w *world) fillOtherNodes(nodes []*preemption.Node) {
 	}
 	for len(withGPUs) > 0 {
 		size := 1
-		if w.hasAtomicJobs() && w.random.IntN(4) == 0 {
+		switch {
+		case w.workload == scattered:
+			size = min(nodesPerScatteredJob, len(withGPUs))
+			w.runAtomicJob(withGPUs[:size], w.otherPriority)
+		case w.hasAtomicJobs() && w.random.IntN(4) == 0:
 			size = min(oneOf(w.random, 4, 8, 16, 32), len(withGPUs))
 			w.runAtomicJob(withGPUs[:size], w.otherPriority)
-		} else {
+		default:
 			w.runSmallPods(withGPUs[0])
 		}
 		withGPUs = withGPUs[size:]
