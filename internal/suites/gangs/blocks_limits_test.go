@@ -58,6 +58,7 @@ func TestPlansThatBlocksDoNotSpoil(t *testing.T) {
 	}{
 		{"a large master", largeMaster, 26780040, damage{priority: 25, victims: 3}, "roles apart"},
 		{"a large master", largeMaster, 26780041, damage{priority: 13, victims: 3}, "roles apart"},
+		{"a repelled helper", repelledHelper, 0, damage{victims: 1}, "roles apart"},
 		{"one victim of each workload", oneOfEachWorkload, 26780011, damage{victims: 6}, ""},
 		{"a wrapped filter", wrappedResources, 26780000, damage{priority: 10, victims: 11}, "roles apart"},
 		{"a wrapped filter", wrappedResources, 26780002, damage{priority: 10, victims: 10}, "roles apart"},
@@ -112,6 +113,25 @@ func largeMaster(r *rand.Rand) *smallCase {
 		pods[0].Priority, pods[1].Priority = 200, priority
 	}
 	return &smallCase{state: *s.state, gang: gangOf(role("master", 1, 8, 1), inOneRack(role("worker", 2, 4, 1)))}
+}
+
+// The worker's block takes the empty node. That leaves the helper a node in a rack where it has to evict the pod that it avoids.
+func repelledHelper(*rand.Rand) *smallCase {
+	s := siteWithoutNodes()
+	s.state.Release = preemption.Release138
+	s.addNode("gpu", 0)
+	cordoned := s.addNode("gpu", 1)
+	cordoned.Unschedulable = true
+	s.fill(cordoned, 1)[0].Labels = map[string]string{"app": "noisy"}
+	pods := s.fill(s.addNode("gpu", 1), 2)
+	pods[1].Priority, pods[1].Requests["gpu"] = 0, 1
+
+	worker, helper := inOneRack(role("worker", 1, 4, 1)), role("helper", 1, 3, 1)
+	worker[0].Constraints.PodAntiAffinity = []preemption.PodAffinityTerm{{TopologyKey: "host", Selector: labelled("job", "train")}}
+	helper[0].Constraints = &preemption.Constraints{
+		PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: labelled("app", "noisy")}},
+	}
+	return &smallCase{state: *s.state, gang: gangOf(worker, helper)}
 }
 
 // Accept allows one victim of each workload.
