@@ -1,0 +1,91 @@
+package groupcycle
+
+import (
+	"fmt"
+	"slices"
+
+	"example.com/preemption"
+)
+
+// MaxCycles is far more than any world needs to come to rest.
+const MaxCycles = 2000
+
+// A Decider makes one decision on the members that are still pending.
+type Decider func(*preemption.Cluster, *preemption.Gang) (*preemption.GangResult, error)
+
+// Play runs the loop of docs/gangs.md until the world is at rest. It binds the members that fit or are ready, and asks
+// about the others. Victims terminate only when a cycle has changed nothing, so the gang also has to wait for them.
+func (w *World) Play(decide Decider) (Answer, error) {
+	state, gang := w.state()
+	cluster, err := preemption.NewCluster(state)
+	if err != nil {
+		return Answer{}, err
+	}
+	l := &loop{cluster: cluster, gang: gang, tally: Tally{OneByOne: w.OneByOne}}
+	for range MaxCycles {
+		changed, err := l.cycle(decide)
+		if err != nil {
+			return Answer{}, err
+		}
+		if changed {
+			continue
+		}
+		gone := l.tally.Terminate()
+		if len(gone) == 0 {
+			return l.tally.Answer(), nil
+		}
+		for _, name := range gone {
+			if err := cluster.RemovePod(Namespace, name); err != nil {
+				return Answer{}, err
+			}
+		}
+	}
+	return Answer{}, fmt.Errorf("the world is not at rest after %d cycles", MaxCycles)
+}
+
+type loop struct {
+	cluster *preemption.Cluster
+	gang    preemption.Gang // the members that are still pending
+	tally   Tally
+}
+
+// cycle carries out one decision, and reports whether that has evicted or bound a pod.
+func (l *loop) cycle(decide Decider) (changed bool, err error) {
+	if len(l.gang.Members) == 0 {
+		return false, nil
+	}
+	gang := l.gang
+	r, err := decide(l.cluster, &gang)
+	if err != nil {
+		return false, err
+	}
+	if err := l.cluster.CommitGroup(r); err != nil {
+		return false, err
+	}
+	for _, victim := range r.Delete {
+		l.tally.Evict(victim.Name)
+	}
+	toBind := r.Ready
+	if r.Outcome == preemption.OutcomeFits {
+		toBind = r.Assignments
+	}
+	for _, a := range toBind {
+		if a.Node == nil {
+			continue
+		}
+		if err := l.bind(a.Pod, a.Node); err != nil {
+			return false, err
+		}
+	}
+	return len(r.Delete) > 0 || len(l.gang.Members) < len(gang.Members), nil
+}
+
+// bind starts a member. The group has its minimum by the end of the cycle, so one further member is enough from now on.
+func (l *loop) bind(member *preemption.Pod, node *preemption.Node) error {
+	l.tally.Bind()
+	l.gang.MinCount = 1
+	l.gang.Members = slices.DeleteFunc(slices.Clone(l.gang.Members), func(p *preemption.Pod) bool { return p.Name == member.Name })
+	bound := *member
+	bound.NodeName, bound.NominatedNode, bound.Start = node.Name, "", Epoch
+	return l.cluster.UpdatePod(&bound)
+}

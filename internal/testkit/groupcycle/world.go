@@ -1,0 +1,68 @@
+package groupcycle
+
+import "time"
+
+// These are the same in all worlds.
+const (
+	Namespace = "ns"
+	Job       = "job" // the name of the pending group, and the app of its members
+	Priority  = 100   // of that group and its members
+	GPU       = "example.com/gpu"
+	MaxPods   = 110 // on a node
+)
+
+// These are the keys of labels.
+const (
+	AppLabel  = "app"
+	HostLabel = "host"
+	ZoneLabel = "zone"
+	PoolLabel = "pool"
+)
+
+// Epoch is the time at which a world begins. A test in virtual time begins then too.
+var Epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// A World is a cluster with one pending pod group.
+type World struct {
+	Nodes   []Node
+	Running []Pod // which may include members of the group
+	Pending []Pod // the other members
+
+	MinCount      int  // of the whole group, with its running members; zero stands for the policy basic
+	NeverPreempts bool // the members have the preemption policy Never
+	OneByOne      bool // victims terminate one at a time, and the group is tried after each
+
+	AtomicGroups map[string]int32 // the priority of each running group that can only be disrupted as a whole
+	Budgets      map[string]int32 // the disruptions that the PDB of each app allows
+}
+
+// Resources are what a node has, or what a pod requests.
+type Resources struct{ MilliCPU, MiB, GPUs int64 }
+
+// A Node is ready, and has no taints.
+type Node struct {
+	Name, Zone, Pool string
+	Resources
+}
+
+// Labels returns the labels that the pods' constraints refer to.
+func (n Node) Labels() map[string]string {
+	return map[string]string{HostLabel: n.Name, ZoneLabel: n.Zone, PoolLabel: n.Pool}
+}
+
+// A Pod has only required constraints. A zero field stands for none.
+type Pod struct {
+	Name, App, Group string
+	Priority         int32
+	Resources
+
+	Node      string
+	Age       time.Duration // of a running pod, at the Epoch
+	Nominated string
+
+	HostPort     int32
+	Pool         string   // that its node selector names
+	RepelsOnHost string   // the app that its anti-affinity selects
+	JoinsInZone  string   // the app that its affinity selects
+	SpreadsWith  []string // the apps that its spread over zones selects, with a maximum skew of one
+}
