@@ -1,0 +1,78 @@
+// Package groupcycle compares the default gang planner with the recorded answers of kube-scheduler's whole cycle.
+// The package internal/testkit/groupcycle has the method and the commands.
+package groupcycle
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/groupcycle"
+)
+
+const root = "../../../"
+
+func TestTheDefaultPlannerEndsAsKubeSchedulerDoes(t *testing.T) {
+	records, err := groupcycle.ReadRecording(root + groupcycle.RecordingFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	agreeing := 0
+	for _, r := range records {
+		t.Run(fmt.Sprint(r.Seed), func(t *testing.T) {
+			w := groupcycle.Generate(r.Seed)
+			got := play(t, w, logged(t, defaultPlanner(t)))
+			d := deviationOf(r.Seed)
+			switch agrees := got.Equal(r.Answer); {
+			case agrees && d == nil:
+				agreeing++
+			case agrees:
+				t.Errorf("the answers agree, so remove the seed from the deviation %q", d.row)
+			case d == nil:
+				t.Errorf("the library ends with %v, but kube-scheduler with %v", got, r.Answer)
+			default:
+				t.Logf("this is the deviation %q", d.row)
+				d.check(t, w, got, r.Answer)
+			}
+		})
+	}
+	t.Logf("%d of %d answers agree", agreeing, len(records))
+}
+
+func play(t *testing.T, w *groupcycle.World, decide groupcycle.Decider) groupcycle.Answer {
+	t.Helper()
+	answer, err := w.Play(decide)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer
+}
+
+func defaultPlanner(t *testing.T) groupcycle.Decider {
+	var evaluator preemption.Evaluator
+	return func(c *preemption.Cluster, g *preemption.Gang) (*preemption.GangResult, error) {
+		return evaluator.PreemptGroup(t.Context(), c, g, nil)
+	}
+}
+
+// logged puts each decision into the test's log.
+func logged(t *testing.T, decide groupcycle.Decider) groupcycle.Decider {
+	return func(c *preemption.Cluster, g *preemption.Gang) (*preemption.GangResult, error) {
+		r, err := decide(c, g)
+		if err == nil {
+			t.Logf("%v: places [%s], of which [%s] are ready, and evicts %v", r.Outcome, places(r.Assignments), places(r.Ready), r.Delete)
+		}
+		return r, err
+	}
+}
+
+func places(assignments []preemption.Assignment) string {
+	var list []string
+	for _, a := range assignments {
+		if a.Node != nil {
+			list = append(list, a.Pod.Name+":"+a.Node.Name)
+		}
+	}
+	return strings.Join(list, " ")
+}
