@@ -120,11 +120,11 @@ func (o *explainOptions) explainWorkload(ctx context.Context, s *situation.Situa
 func (o *explainOptions) explainGroup(ctx context.Context, s *situation.Situation, t target, cs changes, out *output) error {
 	switch {
 	case o.minPriority:
-		return errors.New("--min-priority is about a pod, not a gang")
+		return errors.New("--min-priority is about a pod, not a pod group")
 	case out.format == "html":
-		return errors.New("-o html shows a single pod: name a member of the gang, or choose another output format")
+		return errors.New("-o html shows a single pod: name a member of the group, or choose another output format")
 	}
-	if err := cmp.Or(cs.onlyOfCluster("a gang"), cs.changeCluster(s, t.namespace)); err != nil {
+	if err := cmp.Or(cs.onlyOfCluster("a pod group"), cs.changeCluster(s, t.namespace)); err != nil {
 		return err
 	}
 	g, err := explain.FindGang(s, t.namespace, t.name)

@@ -38,6 +38,7 @@ func resultFor(ctx context.Context, s *situation.Situation, pod *preemption.Pod)
 	if err != nil {
 		return nil, err
 	}
+	decided = g.shareOf(pod, decided)
 	for _, a := range decided.Assignments {
 		if a.Pod == pod && a.Node != nil {
 			return &preemption.Result{Outcome: decided.Outcome, Node: a.Node, Victims: decided.Victims, Violations: decided.Violations}, nil

@@ -176,7 +176,7 @@ func (p *Printer) Risk(e *explanation.EvictionRisk) error {
 func riskVerdict(e *explanation.EvictionRisk) string {
 	for _, x := range e.Preemptors {
 		if x.Would && x.PodGroup != "" {
-			return fmt.Sprintf("It would be evicted now, for the gang %s/%s.", x.Namespace, x.PodGroup)
+			return fmt.Sprintf("It would be evicted now, for the pod group %s/%s.", x.Namespace, x.PodGroup)
 		}
 		if x.Would {
 			return fmt.Sprintf("It would be evicted now, for pod %s/%s.", x.Namespace, x.Name)
