@@ -29,7 +29,7 @@ type draft struct {
 	placed  []*pod // in the order of placement; a pod that is placed again is listed again
 	undo    []func()
 
-	constrained map[string]int // by namespace, the pods with constraints, which a filter may have to count
+	constrained map[string]int // by namespace, the pods with constraints on other pods, which a filter may have to count
 	work        int            // done so far, in the steps of effort.go
 	err         error          // the first failure, which ends the search
 }

@@ -117,6 +117,7 @@ func (o outcome) checkPlace(p pod) error {
 		"GPUs":          p.GPU > 0 && o.sum(gpus, beside) > n.GPU,
 		"CPUs":          p.CPU > 0 && o.sum(cpus, beside) > n.CPU,
 		"node selector": p.Only != "" && p.Only != n.Rack,
+		"node affinity": p.Model != "" && p.Model != n.Model,
 		"anti-affinity": p.Apart && o.count(func(q pod) bool { return q.Apart && beside(q) }) > 1,
 		"affinity":      o.lonely(p),
 		"spread":        o.skew(p) > 1,

@@ -30,6 +30,7 @@ type scene struct {
 type node struct {
 	Name, Rack string
 	GPU, CPU   int64
+	Model      string
 }
 
 // A queue has a guarantee and a limit in GPUs. A limit of zero is none.
@@ -53,6 +54,7 @@ type pod struct {
 	Queue, Group, Budget string
 
 	Only   string // the rack that it has to be in
+	Model  string // the model of node that its node affinity asks for
 	Pinned bool   // a node selector ties it to its node
 	Apart  bool   // it shares no node with another pod that has Apart
 	App    string
@@ -95,7 +97,11 @@ func (p pod) build() *preemption.Pod {
 			NodeAffinityPolicy: preemption.PolicyIgnore,
 		}}
 	}
-	if p.Apart || p.Near != "" || p.Spread {
+	if p.Model != "" {
+		in := preemption.Requirement{Key: "model", Operator: preemption.SelectorIn, Values: []string{p.Model}}
+		c.NodeAffinity = []preemption.NodeSelectorTerm{{MatchExpressions: []preemption.Requirement{in}}}
+	}
+	if p.Apart || p.Near != "" || p.Spread || p.Model != "" {
 		built.Constraints = &c
 	}
 	if p.Only != "" {
@@ -117,7 +123,7 @@ func (s *scene) state() preemption.ClusterState {
 	state := preemption.ClusterState{CustomGroups: !s.Plain}
 	for _, n := range s.Nodes {
 		state.Nodes = append(state.Nodes, &preemption.Node{
-			Name: n.Name, Labels: map[string]string{"host": n.Name, "rack": n.Rack},
+			Name: n.Name, Labels: map[string]string{"host": n.Name, "rack": n.Rack, "model": n.Model},
 			Allocatable: preemption.Resources{gpu: n.GPU, preemption.CPU: n.CPU, preemption.PodCount: 110},
 		})
 	}
