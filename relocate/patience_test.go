@@ -51,3 +51,17 @@ func TestNodeAffinityOfAllPods(t *testing.T) {
 	s.addMembers(members, pod{GPU: 8, Model: "new"})
 	s.wantMoves(t, 3*members)
 }
+
+// The job needs one rack of the new model, and the first rack is of the old one. Ranking the racks takes many steps,
+// because several members fit on each node. The job needs 64 CPUs, and a rack has 16 free.
+func TestRackOfTheRightModel(t *testing.T) {
+	s := &scene{Rack: true}
+	for rack := range 40 {
+		for range 16 {
+			s.addNode(fmt.Sprint(rack), 30, 1)
+			s.Nodes[len(s.Nodes)-1].Model = []string{"old", "new"}[rack%2]
+		}
+	}
+	s.addMembers(16, pod{CPU: 4, Model: "new"})
+	s.wantMoves(t, 64-16)
+}
