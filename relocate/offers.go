@@ -39,6 +39,8 @@ type offers struct {
 	holes holes
 	queue offerHeap
 	asked []string // the filters that dropRefused has applied
+
+	matters map[*unit]bool // the groups that groupMayHelp has judged
 }
 
 // rank estimates every node of a domain for a pod. The offers are valid until the next call for the same length
@@ -46,6 +48,7 @@ type offers struct {
 func (s *search) rank(p *pod, in domain, chain int) *offers {
 	list := &s.ranked[chain]
 	*list = offers{pod: p, in: in, want: p.want, chain: chain, holes: s.holesFor(chain), queue: list.queue[:0]}
+	list.matters = make(map[*unit]bool)
 	for _, n := range in {
 		if o, ok := s.estimate(list, offer{site: n}); ok {
 			list.queue = append(list.queue, o)
