@@ -16,10 +16,11 @@ type outcome struct {
 	pods   []pod
 	placed map[string]string // the members and the moved pods, with their nodes
 	nodes  map[string]node
+	apps   map[string][]pod // the same pods by app, so that large clusters are quick to check
 }
 
 func (s *scene) outcome(placed map[string]string) outcome {
-	o := outcome{scene: s, placed: placed, nodes: make(map[string]node)}
+	o := outcome{scene: s, placed: placed, nodes: make(map[string]node), apps: make(map[string][]pod)}
 	for _, n := range s.Nodes {
 		o.nodes[n.Name] = n
 	}
@@ -27,6 +28,7 @@ func (s *scene) outcome(placed map[string]string) outcome {
 		p.Node = cmp.Or(placed[p.Name], p.Node)
 		if gone := p.Leaving && !p.Fixed; p.Node != "" && !gone {
 			o.pods = append(o.pods, p)
+			o.apps[p.App] = append(o.apps[p.App], p)
 		}
 	}
 	return o
@@ -155,8 +157,8 @@ func (o outcome) skew(p pod) int {
 	for _, n := range o.Nodes {
 		others[n.Rack] = 0
 	}
-	for _, q := range o.pods {
-		if q.App == p.App && q.Name != p.Name && !q.Leaving {
+	for _, q := range o.apps[p.App] {
+		if q.Name != p.Name && !q.Leaving {
 			others[o.rack(q)]++
 		}
 	}
