@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"example.com/preemption/internal/testkit/cputime"
 	"example.com/preemption/internal/testkit/size"
 )
 
@@ -137,5 +138,22 @@ func TestPlantedPlans(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// BenchmarkLargeJob plans for 256 members on 5,000 nodes in three racks. A member with a spread or pod affinity ranks all
+// nodes again, whereas other members share one ranking. It reports no moves if the search misses the planted plan.
+func BenchmarkLargeJob(b *testing.B) {
+	for _, rule := range []jobRule{anywhere, overAllRacks, besideDatabase} {
+		b.Run(string(rule), func(b *testing.B) {
+			s, _ := planting{seed: 1, nodes: 5000, racks: 3, members: 256, rule: rule}.plant()
+			q := s.question(b)
+			defer cputime.Report(b)()
+			for b.Loop() {
+				if plan := q.plan(b); plan != nil {
+					b.ReportMetric(float64(len(plan.Moves)), "moves")
+				}
+			}
+		})
 	}
 }
