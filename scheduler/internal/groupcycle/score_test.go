@@ -39,7 +39,7 @@ func (plainScore) NormalizeScore(_ context.Context, _ fwk.CycleState, _ *v1.Pod,
 	for i := range scores {
 		scores[i].Score = 0
 		if scores[i].Name == best.Name {
-			scores[i].Score = fwk.MaxNodeScore
+			scores[i].Score = fwk.MaxScore
 		}
 	}
 	return nil
