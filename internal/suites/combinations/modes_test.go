@@ -108,9 +108,10 @@ var modeRows = []struct {
 		s := state{Nodes: machines("a", "b"), Pods: list(pod("notebook", "", "b", 0, size(1, 1)))}
 		return listed(m.plan(s, gang("job", 50, pod("launcher", "", "", 50, size(1, 1)), whole("worker", "", 50))).Delete)
 	}},
-	{"Does it give the free nodes", [3]string{"0 ready", "1 ready", "1 ready"}, func(m inMode) string {
-		job := gang("job", 50, wholeNominee("head", "a", 50), whole("worker", "", 50))
-		job.MinCount, job.Required = 1, 1
+	{"Does it give the free nodes", [3]string{"0 ready", "2 ready", "2 ready"}, func(m inMode) string {
+		// The two workers would make up the minimum on the free node, but the head comes first and takes it.
+		job := gang("job", 50, wholeNominee("head", "b", 50), pod("worker-0", "", "", 50, gpus(4)), pod("worker-1", "", "", 50, gpus(4)))
+		job.MinCount = 2
 		return fmt.Sprint(len(m.plan(state{Nodes: machines("a", "b"), Pods: list(whole("batch", "a", 0))}, job).Ready), " ready")
 	}},
 	{"Does a gang go on waiting", [3]string{"waiting", "preempt", "preempt"}, func(m inMode) string {
