@@ -40,6 +40,34 @@ func TestTheDefaultPlannerEndsAsKubeSchedulerDoes(t *testing.T) {
 	t.Logf("%d of %d answers agree", agreeing, len(records))
 }
 
+// In these worlds the minimum fits, but affinity or a spread keeps kube-scheduler's cycles from making one plan.
+func TestTheFirstCycleIsAnAnswerOfItsOwn(t *testing.T) {
+	records, err := groupcycle.ReadRecording(root + groupcycle.RecordingFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	recorded := make(map[uint64]groupcycle.Answer)
+	for _, r := range records {
+		recorded[r.Seed] = r.Answer
+	}
+	for _, seed := range []uint64{26600219, 26600365, 26600804, 26600809} {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			var results []*preemption.GangResult
+			got := play(t, groupcycle.Generate(seed), func(c *preemption.Cluster, g *preemption.Gang) (*preemption.GangResult, error) {
+				r, err := defaultPlanner(t)(c, g)
+				results = append(results, r)
+				return r, err
+			})
+			if first := results[0]; first.Outcome != preemption.OutcomeFits || first.Exact {
+				t.Errorf("want a first answer that fits and is not exact, got:\n%s", first.Explain())
+			}
+			if want := recorded[seed]; !got.Equal(want) {
+				t.Errorf("the library ends with %v, but kube-scheduler with %v", got, want)
+			}
+		})
+	}
+}
+
 func play(t *testing.T, w *groupcycle.World, decide groupcycle.Decider) groupcycle.Answer {
 	t.Helper()
 	answer, err := w.Play(decide)
