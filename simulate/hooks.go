@@ -74,6 +74,10 @@ func (s *Simulation) condition(p *preemption.Pod) Condition {
 	return s.world.Condition(p)
 }
 
+func (s *Simulation) isDirect(p *preemption.Pod) bool {
+	return s.world.Hooks.Direct != nil && s.world.Hooks.Direct(p)
+}
+
 func (s *Simulation) admit(p *preemption.Pod) (*preemption.Pod, string, error) {
 	if s.world.Hooks.Admit == nil {
 		return p, "", nil
@@ -94,12 +98,12 @@ func (s *Simulation) arriveAdmitted(p *preemption.Pod) error {
 	return s.arrive(admitted)
 }
 
-func (s *Simulation) decided(t *task, d Decision) error {
+func (s *Simulation) decided(lives []*life, d Decision) error {
 	if s.world.Hooks.Decided == nil {
 		return nil
 	}
 	d.At, d.Cluster = s.now, s.cluster
-	for _, l := range t.members {
+	for _, l := range lives {
 		d.Pods, d.Originals = append(d.Pods, s.cluster.Pod(l.pod.Namespace, l.pod.Name)), append(d.Originals, l.original)
 	}
 	return s.world.Hooks.Decided(d)

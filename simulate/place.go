@@ -9,6 +9,22 @@ import (
 	"example.com/preemption"
 )
 
+// place binds a pod that fits.
+func (s *Simulation) place(e preemption.Evaluator, l *life, r *preemption.Result) error {
+	node, err := s.choose(&e, l, r.Preemptor, r.Node)
+	if err != nil {
+		return err
+	}
+	cleared, err := s.clearedBy(e, r, node)
+	if err != nil {
+		return err
+	}
+	if err := s.disclaimAll(cleared); err != nil {
+		return err
+	}
+	return s.bind(l, node.Name)
+}
+
 // choose returns the node for a pod that fits. first is the node of the decision. The pod stays there if it is nominated to
 // it, and otherwise the placer chooses. A custom Placer has the last word, even on a lower nominee's room.
 func (s *Simulation) choose(e *preemption.Evaluator, l *life, p *preemption.Pod, first *preemption.Node) (*preemption.Node, error) {
