@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -15,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption/internal/testkit/controlplane"
+	"example.com/preemption/kube/internal/fixture"
 	"example.com/preemption/kube/stable"
 )
 
@@ -180,4 +182,37 @@ func TestGangStartsOnceItsMinimumIsFree(t *testing.T) {
 	w.remove("batch-0")
 	controlplane.Await(t, time.Minute, "two members to be bound", func() bool { return w.count("train", isBound) == 2 })
 	w.await(map[string]int{"train": 3}, map[string]int{"web": 1})
+}
+
+// The first member needs the node of the second, so the first answer is that the gang fits without it.
+func TestMemberThatIsLeftOutPreemptsInALaterPass(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		follower := member(fixture.PodOn("", "follower", 9, "cpu", "2"), 1)
+		leader := member(fixture.PodOn("", "leader", 9, "cpu", "2"), 1)
+		leader.Labels["role"] = "leader"
+		follower.Spec.Affinity = &v1.Affinity{PodAffinity: &v1.PodAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution: []v1.PodAffinityTerm{{
+				TopologyKey: v1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"role": "leader"}},
+			}},
+		}}
+		s := offline(t, follower, leader, fixture.PodOn("a", "batch", 1, "cpu", "2"), fixture.PodOn("b", "db", 9, "cpu", "4"))
+		labelled := fixture.NodeWith("a", "cpu", "4", "pods", "9")
+		labelled.Labels = map[string]string{v1.LabelHostname: "a"}
+		s.tracker.OnAdd(labelled, false)
+		var requests []string
+		s.serve(func(a action, pod string) int {
+			switch a {
+			case binds:
+				requests = append(requests, "bind "+pod)
+			case deletes:
+				requests = append(requests, "evict "+pod)
+				s.tracker.OnDelete(fixture.PodOn("a", pod, 1, "cpu", "2"))
+			}
+			return http.StatusOK
+		})
+		s.runFor(t, 3*retry)
+		if want := []string{"bind leader", "evict batch", "bind follower"}; !slices.Equal(requests, want) {
+			t.Errorf("got %q, want %q", requests, want)
+		}
+	})
 }
