@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The cases of TestEachAttemptIsNeeded explain why each attempt exists, so none may be missing.
+// The cases of TestAttemptsAreEachNeeded explain why each attempt exists, so none may be missing.
 func TestEachAttemptHasACase(t *testing.T) {
 	const table = "internal/suites/gangs/attempts_test.go"
 	sources := texts(t, ".go")

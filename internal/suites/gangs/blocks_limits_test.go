@@ -1,6 +1,7 @@
 package gangs
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -22,10 +23,9 @@ func (d damage) exceeds(o damage) bool {
 	return slices.Compare([]int{d.priority, d.outages, d.victims}, []int{o.priority, o.outages, o.victims}) > 0
 }
 
-// damageWithout asks BestPlacement, which skips the named attempt if there is one.
-func (x *smallCase) damageWithout(t *testing.T, attempt string) (d damage) {
+// damage asks BestPlacement.
+func (x *smallCase) damage(t *testing.T, ctx context.Context) (d damage) {
 	t.Helper()
-	ctx := attempts.With(fixture.Strict(t), &attempts.Hook{Skip: attempt})
 	r, err := x.evaluator.PreemptGroup(ctx, x.cluster(t), x.gang, preemption.BestPlacement{})
 	if err != nil {
 		t.Fatal(err)
@@ -48,36 +48,47 @@ func (x *smallCase) damageWithout(t *testing.T, attempt string) (d damage) {
 	return d
 }
 
+var plansThatBlocksCouldSpoil = []struct {
+	name  string
+	build func(*rand.Rand) *smallCase
+	seed  uint64
+	most  damage
+	needs string // the plan is worse without this attempt
+}{
+	{"a large master", largeMaster, 26780040, damage{priority: 25, victims: 3}, "roles apart"},
+	{"a large master", largeMaster, 26780041, damage{priority: 13, victims: 3}, "roles apart"},
+	{"a repelled helper", repelledHelper, 0, damage{victims: 1}, "roles apart"},
+	{"one victim of each workload", oneOfEachWorkload, 26780011, damage{victims: 6}, ""},
+	{"a wrapped filter", wrappedResources, 26780000, damage{priority: 10, victims: 11}, "roles apart"},
+	{"a wrapped filter", wrappedResources, 26780002, damage{priority: 10, victims: 10}, "roles apart"},
+	{"many workers", manyWorkers, 26780002, damage{priority: 10, victims: 204}, ""},
+	{"many workers", manyWorkers, 26780026, damage{priority: 10, victims: 256}, ""},
+	{"slices with leaders", slicesAmongPriorities, 63, damage{priority: 10, victims: 34}, "role by role"},
+	{"last replicas", lastReplicas, 26780002, damage{priority: 10, outages: 2, victims: 12}, ""},
+	{"NUMA cells", numaCells, 26780000, damage{victims: 15}, "Preempt for each member"},
+	{"NUMA cells", numaCells, 26780001, damage{victims: 15}, "Preempt for each member"},
+}
+
 func TestPlansThatBlocksDoNotSpoil(t *testing.T) {
-	for _, k := range []struct {
-		name  string
-		build func(*rand.Rand) *smallCase
-		seed  uint64
-		most  damage
-		needs string // the plan is worse without this attempt
-	}{
-		{"a large master", largeMaster, 26780040, damage{priority: 25, victims: 3}, "roles apart"},
-		{"a large master", largeMaster, 26780041, damage{priority: 13, victims: 3}, "roles apart"},
-		{"a repelled helper", repelledHelper, 0, damage{victims: 1}, "roles apart"},
-		{"one victim of each workload", oneOfEachWorkload, 26780011, damage{victims: 6}, ""},
-		{"a wrapped filter", wrappedResources, 26780000, damage{priority: 10, victims: 11}, "roles apart"},
-		{"a wrapped filter", wrappedResources, 26780002, damage{priority: 10, victims: 10}, "roles apart"},
-		{"many workers", manyWorkers, 26780002, damage{priority: 10, victims: 204}, ""},
-		{"many workers", manyWorkers, 26780026, damage{priority: 10, victims: 256}, ""},
-		{"slices with leaders", slicesAmongPriorities, 63, damage{priority: 10, victims: 34}, "role by role"},
-		{"last replicas", lastReplicas, 26780002, damage{priority: 10, outages: 2, victims: 12}, ""},
-		{"NUMA cells", numaCells, 26780000, damage{victims: 15}, "Preempt for each member"},
-		{"NUMA cells", numaCells, 26780001, damage{victims: 15}, "Preempt for each member"},
-	} {
-		t.Run(k.name, func(t *testing.T) {
+	for _, k := range plansThatBlocksCouldSpoil {
+		t.Run(fmt.Sprint(k.name, " ", k.seed), func(t *testing.T) {
 			x := k.build(rand.New(rand.NewPCG(k.seed, 2)))
-			if got := x.damageWithout(t, ""); got.exceeds(k.most) {
+			if got := x.damage(t, fixture.Strict(t)); got.exceeds(k.most) {
 				t.Errorf("got %+v, want at most %+v", got, k.most)
 			}
-			if k.needs != "" && !x.damageWithout(t, k.needs).exceeds(k.most) {
-				t.Errorf("the plan is as good without the attempt %q", k.needs)
-			}
 		})
+	}
+}
+
+func TestAttemptsThatBlocksDoNotReplace(t *testing.T) {
+	for _, k := range plansThatBlocksCouldSpoil {
+		if k.needs == "" {
+			continue
+		}
+		x := k.build(rand.New(rand.NewPCG(k.seed, 2)))
+		if !x.damage(t, fixture.Hooked(t, &attempts.Hook{Skip: k.needs})).exceeds(k.most) {
+			t.Errorf("%s, seed %d: the plan is as good without the attempt %q", k.name, k.seed, k.needs)
+		}
 	}
 }
 

@@ -78,22 +78,36 @@ func TestSpreadOverLowerPodsCostsOneVictimForEachMember(t *testing.T) {
 	}
 }
 
-// This is the manual's other advice. It needs no search, so the plan stays kube-scheduler's.
-func TestSpreadOverOnlyTheGangsOwnPods(t *testing.T) {
-	for _, e := range []preemption.Evaluator{{}, {Budgets: preemption.BudgetsRespected}} {
+// ownSpreadCases follow the manual's other advice, with and without respected PDBs.
+func ownSpreadCases() (cases []*smallCase) {
+	for _, budgets := range []preemption.BudgetPolicy{preemption.BudgetsAsUpstream, preemption.BudgetsRespected} {
 		x := manualsSpreadScene.build()
+		x.evaluator = preemption.Evaluator{Budgets: budgets}
 		for _, m := range x.gang.Members {
 			m.Labels = map[string]string{"job": "train", "run": "urgent"}
 			m.Constraints.TopologySpread[0].Selector = labelled("run", "urgent")
 		}
 		x.state.Pods[len(x.state.Pods)-1].Priority = -1 // A search would find this cheaper victim.
-		var hook attempts.Hook
-		r, err := e.PreemptGroup(attempts.With(fixture.Strict(t), &hook), x.cluster(t), x.gang, nil)
-		if err != nil {
-			t.Fatal(err)
+		cases = append(cases, x)
+	}
+	return cases
+}
+
+func TestSpreadOverOnlyTheGangsOwnPods(t *testing.T) {
+	for _, x := range ownSpreadCases() {
+		if r := x.decide(t, x.cluster(t), nil); len(r.Delete) != 3 {
+			t.Errorf("%v: the gang evicts %d pods, want 3", x.evaluator.Budgets, len(r.Delete))
 		}
-		if len(r.Delete) != 3 || hook.Winner != "kube-scheduler's method" {
-			t.Errorf("%v: the gang evicts %d pods by %q, want 3 by kube-scheduler's method", e.Budgets, len(r.Delete), hook.Winner)
+	}
+}
+
+// Such a spread needs no search, so the plan stays kube-scheduler's.
+func TestAttemptOfKubeSchedulerServesAnOwnSpread(t *testing.T) {
+	for _, x := range ownSpreadCases() {
+		var hook attempts.Hook
+		legalPlan(t, fixture.Hooked(t, &hook), x.evaluator, x.cluster(t), x.gang, nil)
+		if hook.Winner != "kube-scheduler's method" {
+			t.Errorf("%v: the winner is %q, want kube-scheduler's method", x.evaluator.Budgets, hook.Winner)
 		}
 	}
 }

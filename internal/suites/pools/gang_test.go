@@ -9,21 +9,48 @@ import (
 	"example.com/preemption/internal/testkit/fixture"
 )
 
-// wantVictims checks that the search over sets finds these victims. A later attempt could otherwise make up for its fault.
-func wantVictims(t *testing.T, s *scene, g *preemption.Gang, want ...*preemption.Pod) {
-	t.Helper()
-	for range 20 { // These must stay. They also make the cluster too large for trying all plans.
-		s.addPod(s.addNode("foreign"), 1).Priority = -1
-	}
-	for _, planner := range bothPlanners {
-		var hook attempts.Hook
-		r, err := new(preemption.Evaluator).PreemptGroup(attempts.With(fixture.Strict(t), &hook), s.cluster(t), g, planner)
-		check(t, err)
-		spared := func(p *preemption.Pod) bool { return !slices.Contains(r.Delete, p) }
-		if len(r.Delete) != len(want) || slices.ContainsFunc(want, spared) || hook.Winner != "a short search over sets" {
-			t.Errorf("%T evicts %v by %q, want %v by the search over sets", planner, r.Delete, hook.Winner, want)
+// A victimCheck is given a scene, a gang and the victims that the gang needs.
+type victimCheck func(t *testing.T, s *scene, g *preemption.Gang, want ...*preemption.Pod)
+
+// inEachScene checks the gangs whose victims are not all in their workers' pool.
+func inEachScene(t *testing.T, wantVictims victimCheck) {
+	padded := func(t *testing.T, s *scene, g *preemption.Gang, want ...*preemption.Pod) {
+		for range 20 { // These must stay. They also make the cluster too large for trying all plans.
+			s.addPod(s.addNode("foreign"), 1).Priority = -1
 		}
+		wantVictims(t, s, g, want...)
 	}
+	t.Run("quota", func(t *testing.T) { foreignPodHoldsTheGangsQuota(t, padded) })
+	t.Run("anti-affinity", func(t *testing.T) { foreignPodRepelsTheMembers(t, padded) })
+	t.Run("group", func(t *testing.T) { foreignPartOfAGroupCounts(t, padded) })
+	t.Run("launcher", func(t *testing.T) { launcherSelectsAnotherPoolThanItsWorkers(t, padded) })
+}
+
+func TestVictimsInOtherPools(t *testing.T) {
+	inEachScene(t, func(t *testing.T, s *scene, g *preemption.Gang, want ...*preemption.Pod) {
+		for _, planner := range bothPlanners {
+			r, err := new(preemption.Evaluator).PreemptGroup(fixture.Strict(t), s.cluster(t), g, planner)
+			check(t, err)
+			spared := func(p *preemption.Pod) bool { return !slices.Contains(r.Delete, p) }
+			if len(r.Delete) != len(want) || slices.ContainsFunc(want, spared) {
+				t.Errorf("%T evicts %v, want %v", planner, r.Delete, want)
+			}
+		}
+	})
+}
+
+// A later attempt could otherwise make up for a fault of the search over sets.
+func TestAttemptOverSetsFindsVictimsInOtherPools(t *testing.T) {
+	inEachScene(t, func(t *testing.T, s *scene, g *preemption.Gang, _ ...*preemption.Pod) {
+		for _, planner := range bothPlanners {
+			var hook attempts.Hook
+			_, err := new(preemption.Evaluator).PreemptGroup(fixture.Hooked(t, &hook), s.cluster(t), g, planner)
+			check(t, err)
+			if hook.Winner != "a short search over sets" {
+				t.Errorf("%T: the winner is %q, want the search over sets", planner, hook.Winner)
+			}
+		}
+	})
 }
 
 // memberOfTeam returns a member for half a node of the pool "own".
@@ -49,7 +76,7 @@ func aloneAndInAGroup(t *testing.T, test func(t *testing.T, s *scene, foreign *p
 
 var oneNode = preemption.Resources{"cpu": 64}
 
-func TestForeignPodHoldsTheGangsQuota(t *testing.T) {
+func foreignPodHoldsTheGangsQuota(t *testing.T, wantVictims victimCheck) {
 	for _, holder := range []string{"team", "sibling"} {
 		aloneAndInAGroup(t, func(t *testing.T, s *scene, foreign *preemption.Pod) {
 			s.state.Queues = []*preemption.Queue{
@@ -62,7 +89,7 @@ func TestForeignPodHoldsTheGangsQuota(t *testing.T) {
 	}
 }
 
-func TestForeignPodRepelsTheMembers(t *testing.T) {
+func foreignPodRepelsTheMembers(t *testing.T, wantVictims victimCheck) {
 	for _, byMembers := range []bool{false, true} {
 		aloneAndInAGroup(t, func(t *testing.T, s *scene, foreign *preemption.Pod) {
 			s.state.Queues = []*preemption.Queue{{Name: "team", Guarantee: oneNode}, {Name: "borrower"}}
@@ -79,7 +106,7 @@ func TestForeignPodRepelsTheMembers(t *testing.T) {
 }
 
 // One node of the pool runs three plain pods. The other runs one pod of a group, whose foreign pods count as victims too.
-func TestForeignPartOfAGroupCounts(t *testing.T) {
+func foreignPartOfAGroupCounts(t *testing.T, wantVictims victimCheck) {
 	for _, foreignPods := range []int{1, 3} {
 		var s scene
 		var group []*preemption.Pod
@@ -104,7 +131,7 @@ func TestForeignPartOfAGroupCounts(t *testing.T) {
 	}
 }
 
-func TestLauncherSelectsAnotherPoolThanItsWorkers(t *testing.T) {
+func launcherSelectsAnotherPoolThanItsWorkers(t *testing.T, wantVictims victimCheck) {
 	var s scene
 	victims := []*preemption.Pod{s.addPod(s.addNode("own"), 64), s.addPod(s.addNode("launchers"), 64)}
 	victims[0].Queue, victims[1].Queue = "team", "team"
