@@ -125,6 +125,40 @@ func TestReplacementWaitsForItsPredecessor(t *testing.T) {
 	}
 }
 
+// The moved pod has left a1, where the job waits to be bound. A rival wants that node.
+func TestWhoTakesTheNodeOfAGuaranteedJob(t *testing.T) {
+	for _, k := range []struct {
+		name  string
+		rival pod
+		later int64 // the GPUs that the job's team takes meanwhile
+		takes bool
+	}{
+		{"another team", pod{Queue: "ads", Priority: 200}, 0, false},
+		{"a higher priority of its own team", pod{Queue: "research", Priority: 200}, 0, true},
+		{"another team, once the job would borrow", pod{Queue: "ads"}, 8, true},
+	} {
+		t.Run(k.name, func(t *testing.T) {
+			s := twoHalves()
+			s.Nodes = append(s.Nodes, node{Name: "c1", Rack: "c", GPU: 8})
+			s.Queues = []queue{{Name: "research", Guarantee: 8}, {Name: "ads", Guarantee: 8}, {Name: "guests"}}
+			s.Job[0].Queue, s.Job[0].Only = "research", "a"
+			s.Pods[0].Queue, s.Pods[0].Only, s.Pods[1].Queue = "guests", "b", "guests"
+			q := s.question(t)
+			must(t, q.plan(t).Commit(t.Context(), q.cluster))
+			must(t, q.cluster.RemovePod(namespace, "p"))
+			must(t, q.cluster.AddPod(pod{Name: "later", Node: "c1", GPU: k.later, Queue: "research"}.build()))
+
+			k.rival.Name, k.rival.GPU, k.rival.Only = "rival", 8, "a"
+			r, err := new(preemption.Evaluator).Preempt(t.Context(), q.cluster, k.rival.build())
+			must(t, err)
+			takes := slices.ContainsFunc(r.ClearNominations, func(p *preemption.Pod) bool { return p.Name == "job" })
+			if takes != k.takes {
+				t.Errorf("the outcome is %s and clears %v, want the job among those to be %t", r.Outcome, r.ClearNominations, k.takes)
+			}
+		})
+	}
+}
+
 // This is the example of docs/relocation.md: a moved borrower can lose its new place, and the job still starts.
 func TestGuaranteeTakesTheNewPlaceOfABorrower(t *testing.T) {
 	s := twoHalves()
