@@ -33,7 +33,8 @@ const (
 	gangPlansAreRefined = modeRule(modeCustomGroups)
 	// A gang stops waiting on a node that no eviction makes feasible.
 	gangsLeaveUselessNodes = modeRule(modeCustomGroups)
-	// A gang's plan clears the nominations of lower pods on its nodes, and of the members that it leaves out.
+	// A gang's plan clears the nominations of lower pods on its nodes, and of the members that it leaves out. If its
+	// victims all terminate already, it spares the lower pods that still have room.
 	plansClearNominations = modeRule(modeCustomGroups)
 
 	// The rules of [Queue] say who may be evicted, and a search for legal victims replaces the reprieve.
@@ -50,7 +51,7 @@ const (
 	// Compare comes only after that cost, and after the pods' own priorities where a group has raised them to the
 	// same one. So a caller who wants to spare pinned pods has to give them a Pod.Cost.
 	costMayLead = modeRule(modeTenants)
-	// A preemptor that fits clears the nominations that it displaces.
+	// A preemptor that fits, or needs only the room of terminating pods, clears the nominations that it displaces.
 	fitsClearNominations = modeRule(modeTenants)
 	// RecentVictims does not change the choice between nodes, except among the ties of Sampling.TiesOnly.
 	recentVictimsKeepTheNode = modeRule(modeTenants)
