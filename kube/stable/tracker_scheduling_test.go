@@ -119,3 +119,34 @@ func preemptForUrgent(t *testing.T, tracker *stable.Tracker) (victims []*preempt
 	})
 	return victims
 }
+
+// A finalizer keeps the pod after its deletion.
+func TestADeletedNomineeLosesItsRoom(t *testing.T) {
+	for _, inStatus := range []string{"n", ""} { // the status may not show the nomination yet
+		job := podOn("", "job", 9)
+		job.Status.NominatedNodeName = inStatus
+		tracker := trackerOf(t, nodeWith("n", "pods", "9"), job)
+		nominees := func() (count int) {
+			tracker.Do(func(c *preemption.Cluster) { count = len(c.NominatedTo("n")) })
+			return count
+		}
+		tracker.Do(func(c *preemption.Cluster) {
+			if err := c.Nominate(c.Pod(job.Namespace, job.Name), "n"); err != nil {
+				t.Fatal(err)
+			}
+		})
+
+		job = job.DeepCopy()
+		job.Finalizers = []string{"example.com/keep"}
+		tracker.OnUpdate(nil, job)
+		if nominees() != 1 {
+			t.Errorf("status %q: a pod that is not deleted has lost its room", inStatus)
+		}
+		job = job.DeepCopy()
+		job.DeletionTimestamp = &metav1.Time{}
+		tracker.OnUpdate(nil, job)
+		if nominees() != 0 || tracker.Err() != nil {
+			t.Errorf("status %q: the deleted pod keeps its room, or is an error: %v", inStatus, tracker.Err())
+		}
+	}
+}
