@@ -60,3 +60,38 @@ func TestTriesRaiseTheAllowance(t *testing.T) {
 		t.Errorf("three times the tries allow %d steps, want %d", got, want)
 	}
 }
+
+// Preparing the filters for a pod that counts others reads every node, and the other such pods. Node affinity reads neither.
+func TestOnlyCountingPodsCostsSteps(t *testing.T) {
+	term := []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: &preemption.Selector{}}}
+	spread := []preemption.TopologySpreadConstraint{{TopologyKey: "rack", MaxSkew: 1, Selector: &preemption.Selector{}}}
+	inARack := []preemption.NodeSelectorTerm{{MatchExpressions: []preemption.Requirement{{Key: "rack", Operator: preemption.SelectorExists}}}}
+	stepsFor := func(member, running preemption.Constraints) int {
+		c, err := preemption.NewCluster(preemption.ClusterState{
+			Nodes: []*preemption.Node{{Name: "a"}}, Pods: []*preemption.Pod{{Name: "running", NodeName: "a", Constraints: &running}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		job := &preemption.Gang{Members: []*preemption.Pod{{Name: "member", Constraints: &member}}}
+		d, err := newDraft(t.Context(), &Mover{Movable: func(*preemption.Pod) bool { return true }}, c, job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		before := d.work
+		d.prepareAll(d.job.members[0])
+		return d.work - before
+	}
+	byNode := preemption.Constraints{NodeAffinity: inARack}
+	if got := stepsFor(byNode, byNode); got != dryRunSteps {
+		t.Errorf("node affinity takes %d steps, want the %d of any pod", got, dryRunSteps)
+	}
+	for name, counting := range map[string]preemption.Constraints{
+		"affinity": {PodAffinity: term}, "anti-affinity": {PodAntiAffinity: term}, "a spread": {TopologySpread: spread},
+	} {
+		alone, beside := stepsFor(counting, byNode), stepsFor(counting, counting)
+		if alone <= dryRunSteps || beside <= alone {
+			t.Errorf("%s takes %d steps, and %d beside another such pod, want more than %d and more again", name, alone, beside, dryRunSteps)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package relocate_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -120,5 +121,86 @@ func TestCustomFilterIsAskedAfterResources(t *testing.T) {
 	q.mover.Filters = append(preemption.DefaultFilters(), preemption.FilterFunc(allocator))
 	if q.plan(t) == nil || calls == 0 {
 		t.Errorf("want a plan for which the filter is asked, but it had %d calls", calls)
+	}
+}
+
+// Rack a lacks one CPU and looks better, but it is ahead by a replica that has to stay.
+func TestSpreadThatAFixedReplicaDecides(t *testing.T) {
+	for _, itsGroup := range []string{"", "fixed"} {
+		t.Run("group="+itsGroup, func(t *testing.T) {
+			s := &scene{Groups: []group{{Name: "atomic"}, {Name: "fixed"}}}
+			s.addNode("a", 30, 3).Group = "atomic"
+			s.Pods = append(s.Pods, pod{Name: "replica", Node: "n0", App: "job", Fixed: true, Group: itsGroup})
+			s.addNode("b", 30, 2).Group = "atomic"
+			s.addMembers(1, pod{CPU: 4, Spread: true})
+			s.wantMoves(t, 2)
+		})
+	}
+}
+
+// The database restarts with a pod of rack a. That move cannot give the member a database there.
+func TestDatabaseWhoseGroupReachesTheWrongRack(t *testing.T) {
+	s := &scene{Groups: []group{{Name: "atomic"}}}
+	s.addNode("a", 30, 3).Group = "atomic"
+	s.addNode("b", 30, 2)
+	db := s.addNode("b", 1, 0)
+	db.App, db.Group = "db", "atomic"
+	s.addMembers(1, pod{CPU: 4, Near: "db"})
+	s.wantMoves(t, 2)
+}
+
+// The member's rival has to leave a1. Without all its pods a1 would be rejected, because the database would be gone too.
+func TestRivalLeavesAndTheDatabaseStays(t *testing.T) {
+	s := &scene{Nodes: nodes("a1 b1"), Pods: []pod{{Name: "db", Node: "a1", App: "db"}, {Name: "rival", Node: "a1", Apart: true}}}
+	s.addMembers(1, pod{CPU: 1, Near: "db", Apart: true})
+	s.wantMoves(t, 1)
+}
+
+// The same holds if it is a custom filter that needs the database.
+func TestReplicaLeavesAndACustomFiltersDatabaseStays(t *testing.T) {
+	s := &scene{Nodes: nodes("a1 b1"), Pods: []pod{{Name: "db", Node: "a1"}, {Name: "replica", Node: "a1", App: "job"}}}
+	s.addMembers(1, pod{CPU: 1, Spread: true})
+	needsDatabase := func(p *preemption.Pod, _ *preemption.Node, others []*preemption.Pod) preemption.Status {
+		if p.Name == "m0" && !slices.ContainsFunc(others, func(q *preemption.Pod) bool { return q.Name == "db" }) {
+			return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"no database"}}
+		}
+		return preemption.Status{}
+	}
+	q := s.question(t)
+	q.mover.Filters = append(preemption.DefaultFilters(), preemption.FilterFunc(needsDatabase))
+	wantDestinations(t, q, map[string]string{"m0": "a1", "replica": "b1"})
+}
+
+// The member needs a1, and avoids the rack of a noisy pod on a2. That pod restarts with its group's pod on a1.
+func TestGroupTakesARepellingPodOutOfTheRack(t *testing.T) {
+	s := &scene{
+		Nodes:  nodes("a1 a2 b1"),
+		Groups: []group{{Name: "atomic"}},
+		Pods: []pod{
+			{Name: "db", Node: "a2", App: "db", Fixed: true, GPU: 8},
+			{Name: "quiet", Node: "a1", Group: "atomic", GPU: 4},
+			{Name: "noisy", Node: "a2", Group: "atomic", App: "noisy"},
+		},
+	}
+	s.addMembers(1, pod{GPU: 8, Near: "db"})
+	q := s.question(t)
+	q.job.Members[0].Constraints.PodAntiAffinity = []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: labelled("app", "noisy")}}
+	wantDestinations(t, q, map[string]string{"m0": "a1", "quiet": "b1", "noisy": "b1"})
+}
+
+// The member has no constraints of its own. Only a running pod's anti-affinity keeps it off a1.
+func TestPlainMemberThatAGroupsPodRepels(t *testing.T) {
+	s := &scene{Nodes: nodes("a1 b1"), Groups: []group{{Name: "atomic"}}, Pods: []pod{{Name: "rival", Node: "a1", Group: "atomic", Apart: true}}}
+	s.addMembers(1, pod{CPU: 1, Only: "a"})
+	q := s.question(t)
+	q.job.Members[0].Labels["apart"] = "true"
+	wantDestinations(t, q, map[string]string{"m0": "a1", "rival": "b1"})
+}
+
+// wantDestinations is for the rules that a scene cannot express, and so cannot check.
+func wantDestinations(t *testing.T, q question, want map[string]string) {
+	t.Helper()
+	if got := destinations(q.plan(t)); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
