@@ -15,13 +15,13 @@ const (
 )
 
 // StaleSpreads are the seeds for which kube-scheduler works with a stale minimum of a spread, and so evicts other pods than
-// the library. The root's suite excuses them, and scheduler/internal/groupcycle checks that this is the cause.
+// the library. The root's suite excuses them, and scheduler/internal/wholecycle checks that this is the cause.
 var StaleSpreads = []uint64{26600837, 26600935}
 
 // RecordingFile is the path of the recording, from the root of the repository.
 const RecordingFile = "testdata/group-cycle.txt"
 
-const header = "# The answers of kube-scheduler, written by go -C scheduler test ./internal/groupcycle -rewrite\n" +
+const header = "# The answers of kube-scheduler, written by go -C scheduler test ./internal/wholecycle -run Group -rewrite\n" +
 	"# Each line has a seed, the number of members that were bound, and the victims.\n"
 
 // A Record is kube-scheduler's answer in the world of a seed.

@@ -11,9 +11,7 @@ import (
 func (w *World) state() (preemption.ClusterState, preemption.Gang) {
 	s := preemption.ClusterState{Release: preemption.Release137}
 	for _, n := range w.Nodes {
-		allocatable := n.amounts()
-		allocatable[preemption.PodCount] = MaxPods
-		s.Nodes = append(s.Nodes, &preemption.Node{Name: n.Name, Labels: n.Labels(), Allocatable: allocatable})
+		s.Nodes = append(s.Nodes, n.Convert())
 	}
 	s.PodGroups = []*preemption.PodGroup{{Namespace: Namespace, Name: Job, Priority: Priority}}
 	for _, name := range slices.Sorted(maps.Keys(w.AtomicGroups)) {
@@ -23,7 +21,7 @@ func (w *World) state() (preemption.ClusterState, preemption.Gang) {
 	}
 	for _, app := range slices.Sorted(maps.Keys(w.Budgets)) {
 		s.DisruptionBudgets = append(s.DisruptionBudgets, &preemption.PodDisruptionBudget{
-			Namespace: Namespace, Name: app, Allowed: w.Budgets[app], Selector: selectApps(app),
+			Namespace: Namespace, Name: app, Allowed: w.Budgets[app], Selector: SelectApps(app),
 		})
 	}
 	started := 0
@@ -42,47 +40,6 @@ func (w *World) state() (preemption.ClusterState, preemption.Gang) {
 }
 
 func (w *World) pod(p Pod) *preemption.Pod {
-	pod := &preemption.Pod{
-		Namespace: Namespace, Name: p.Name, UID: p.Name, Labels: map[string]string{AppLabel: p.App},
-		Owner: preemption.Owner{Kind: "ReplicaSet", Name: p.App}, Group: p.Group, Priority: p.Priority,
-		Requests: p.amounts(), NodeName: p.Node, NominatedNode: p.Nominated, Constraints: p.constraints(),
-	}
-	if p.Node != "" {
-		pod.Start = Epoch.Add(-p.Age)
-	}
-	if w.NeverPreempts && p.Group == Job {
-		pod.PreemptionPolicy = preemption.PreemptNever
-	}
-	if p.HostPort != 0 {
-		pod.HostPorts = []preemption.HostPort{{Port: p.HostPort}}
-	}
-	if p.Pool != "" {
-		pod.NodeSelector = map[string]string{PoolLabel: p.Pool}
-	}
-	return pod
-}
-
-func (r Resources) amounts() preemption.Resources {
-	return preemption.Resources{preemption.CPU: r.MilliCPU, preemption.Memory: r.MiB << 20, GPU: r.GPUs}
-}
-
-func (p Pod) constraints() *preemption.Constraints {
-	if p.RepelsOnHost == "" && p.JoinsInZone == "" && p.SpreadsWith == nil {
-		return nil
-	}
-	c := &preemption.Constraints{}
-	if p.RepelsOnHost != "" {
-		c.PodAntiAffinity = []preemption.PodAffinityTerm{{TopologyKey: HostLabel, Selector: selectApps(p.RepelsOnHost)}}
-	}
-	if p.JoinsInZone != "" {
-		c.PodAffinity = []preemption.PodAffinityTerm{{TopologyKey: ZoneLabel, Selector: selectApps(p.JoinsInZone)}}
-	}
-	if p.SpreadsWith != nil {
-		c.TopologySpread = []preemption.TopologySpreadConstraint{{TopologyKey: ZoneLabel, MaxSkew: 1, Selector: selectApps(p.SpreadsWith...)}}
-	}
-	return c
-}
-
-func selectApps(names ...string) *preemption.Selector {
-	return &preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: AppLabel, Operator: preemption.SelectorIn, Values: names}}}
+	p.NeverPreempts = w.NeverPreempts && p.Group == Job
+	return p.Convert()
 }

@@ -19,6 +19,9 @@ const (
 	PoolLabel = "pool"
 )
 
+// Taint is the key of the only taint, whose effect is NoSchedule.
+const Taint = "special"
+
 // Epoch is the time at which a world begins. A test in virtual time begins then too.
 var Epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
@@ -39,10 +42,12 @@ type World struct {
 // Resources are what a node has, or what a pod requests.
 type Resources struct{ MilliCPU, MiB, GPUs int64 }
 
-// A Node is ready, and has no taints.
+// A Node is ready. Package podcycle has the same nodes and pods.
 type Node struct {
 	Name, Zone, Pool string
 	Resources
+	Slots             int64 // for pods; zero stands for MaxPods
+	Tainted, Cordoned bool
 }
 
 // Labels returns the labels that the pods' constraints refer to.
@@ -57,12 +62,25 @@ type Pod struct {
 	Resources
 
 	Node      string
-	Age       time.Duration // of a running pod, at the Epoch
+	Age       time.Duration // of a running pod at the Epoch, so it is negative for one that starts later
 	Nominated string
 
-	HostPort     int32
-	Pool         string   // that its node selector names
-	RepelsOnHost string   // the app that its anti-affinity selects
-	JoinsInZone  string   // the app that its affinity selects
-	SpreadsWith  []string // the apps that its spread over zones selects, with a maximum skew of one
+	NeverPreempts, Tolerates bool
+
+	HostPort         int32
+	Pool             string   // that its node selector names
+	PinnedTo         string   // the only node that its node affinity allows
+	RepelsOnHost     string   // the app that its anti-affinity selects
+	RepelsInZone     string   // likewise
+	JoinsInZone      string   // the app that its affinity selects
+	SpreadsWith      []string // the apps that its spread selects, with a maximum skew of one
+	SpreadsOverHosts bool     // and not over zones
+}
+
+// SpreadKey returns the label by which the pod spreads.
+func (p Pod) SpreadKey() string {
+	if p.SpreadsOverHosts {
+		return HostLabel
+	}
+	return ZoneLabel
 }

@@ -1,44 +1,20 @@
-package groupcycle
+package wholecycle
 
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
-	"testing"
 
 	v1 "k8s.io/api/core/v1"
 	fwk "k8s.io/kube-scheduler/framework"
-
-	"example.com/preemption"
-	"example.com/preemption/internal/testkit/groupcycle"
 )
 
 // PodTopologySpread compares a zone's count of pods with the lowest count. To keep that minimum up to date, it tracks
 // only the two zones that were lowest, which is enough while the pods of one node come and go. But the preemption for a
 // group puts victims back in all zones. Once both tracked zones have overtaken a third, the minimum is too high, so the
 // scheduler spares a pod that breaks the skew.
-
-// If that is the only cause of a difference, the scheduler has to give the library's answer once its minimum is right.
-func TestAStaleMinimumExplainsTheSpreads(t *testing.T) {
-	enablePodGroups(t)
-	for _, seed := range groupcycle.StaleSpreads {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			var evaluator preemption.Evaluator
-			want, err := groupcycle.Generate(seed).Play(func(c *preemption.Cluster, g *preemption.Gang) (*preemption.GangResult, error) {
-				return evaluator.PreemptGroup(t.Context(), c, g, nil)
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got := answerFor(t, seed, zoneRanker{fixesMinimum: true}); !got.Equal(want) {
-				t.Errorf("with the right minimum kube-scheduler ends with %v, but the library with %v", got, want)
-			}
-		})
-	}
-}
 
 const zoneRankerName = "ZoneRanker"
 
@@ -72,7 +48,7 @@ func (zoneRanker) RemovePod(_ context.Context, state fwk.CycleState, _ *v1.Pod, 
 	return rankZones(state)
 }
 
-// rankZones makes PodTopologySpread track the two lowest zones of a member's only constraint. The type of that plugin's
+// rankZones makes PodTopologySpread track the two lowest zones of a pod's only constraint. The type of that plugin's
 // state is not exported, but its fields are.
 func rankZones(state fwk.CycleState) *fwk.Status {
 	data, err := state.Read("PreFilterPodTopologySpread")

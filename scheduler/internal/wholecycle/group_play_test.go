@@ -1,12 +1,10 @@
-package groupcycle
+package wholecycle
 
 import (
 	"context"
 	"testing"
 	"time"
 
-	"github.com/go-logr/logr"
-	"k8s.io/client-go/tools/events"
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler"
@@ -27,34 +25,15 @@ const (
 	restTime = 4*cyclePause + 2*time.Second
 )
 
-// play runs kube-scheduler until the world is at rest. Victims terminate only when the scheduler has done what it can.
-func play(t *testing.T, w *groupcycle.World, ranker zoneRanker) groupcycle.Answer {
-	ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logr.Discard()))
-	api := newAPIServer(t, w)
-	informers := scheduler.NewInformerFactory(api.client, 0, nil)
-	defer func() {
-		stop()
-		informers.Shutdown()
-		time.Sleep(time.Minute) // the scheduler's goroutines have to end before the test does
-	}()
-
-	s, err := scheduler.New(ctx, api.client, informers, nil,
-		func(string) events.EventRecorderLogger { return &events.FakeRecorder{} },
-		scheduler.WithProfiles(steadyProfile(t)),
-		scheduler.WithFrameworkOutOfTreeRegistry(registryOf(plainScore{}, ranker)),
-		scheduler.WithParallelism(1))
-	if err != nil {
-		t.Fatal(err)
-	}
+// playGroup runs kube-scheduler until the world is at rest. Victims terminate only when the scheduler has done what it can.
+func playGroup(t *testing.T, w *groupcycle.World, ranker zoneRanker) groupcycle.Answer {
+	api := newGroupServer(t, w)
+	ctx, s, stop := newScheduler(t, api.apiServer, ranker)
+	defer stop()
 	removeRaces(s)
-	informers.Start(ctx.Done())
-	informers.WaitForCacheSync(ctx.Done())
-	if err := s.WaitForHandlersSync(ctx); err != nil {
-		t.Fatal(err)
-	}
-	api.create(objectsBesidesPods(w))
+	api.create(objectsBesidesPods(w)...)
 	time.Sleep(settle)
-	api.create(pods(w))
+	api.create(pods(w)...)
 	time.Sleep(settle)
 	go s.Run(ctx)
 	time.Sleep(time.Second / 2) // so that no look at the cluster falls on the instant of a cycle

@@ -1,43 +1,41 @@
-package groupcycle
+package wholecycle
 
 import (
-	"slices"
+	"cmp"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	scheduling "k8s.io/api/scheduling/v1beta1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption/internal/testkit/groupcycle"
 )
 
-// objectsBesidesPods returns a world's nodes, groups and PDBs.
-func objectsBesidesPods(w *groupcycle.World) (objects []runtime.Object) {
-	for _, n := range w.Nodes {
-		allocatable := amounts(n.Resources)
-		allocatable[v1.ResourcePods] = *resource.NewQuantity(groupcycle.MaxPods, resource.DecimalSI)
-		objects = append(objects, &v1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels()},
-			Status:     v1.NodeStatus{Allocatable: allocatable},
-		})
+func nodeOf(n groupcycle.Node) *v1.Node {
+	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels()}, Spec: v1.NodeSpec{Unschedulable: n.Cordoned}}
+	node.Status.Allocatable = amounts(n.Resources)
+	node.Status.Allocatable[v1.ResourcePods] = *resource.NewQuantity(cmp.Or(n.Slots, groupcycle.MaxPods), resource.DecimalSI)
+	if n.Tainted {
+		node.Spec.Taints = []v1.Taint{{Key: groupcycle.Taint, Effect: v1.TaintEffectNoSchedule}}
 	}
-	objects = append(objects, podGroup(groupcycle.Job, groupcycle.Priority, w.MinCount))
-	for name, priority := range w.AtomicGroups {
-		group := podGroup(name, priority, 1)
-		group.Spec.DisruptionMode = &scheduling.DisruptionMode{All: &scheduling.AllDisruptionMode{}}
-		objects = append(objects, group)
+	return node
+}
+
+// pdbOf returns a PDB that is named after the first of its apps.
+func pdbOf(allowed int32, apps ...string) *policyv1.PodDisruptionBudget {
+	return &policyv1.PodDisruptionBudget{
+		ObjectMeta: meta(apps[0]),
+		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: selectApps(apps...)},
+		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: allowed},
 	}
-	for app, allowed := range w.Budgets {
-		objects = append(objects, &policyv1.PodDisruptionBudget{
-			ObjectMeta: meta(app),
-			Spec:       policyv1.PodDisruptionBudgetSpec{Selector: selectApps(app)},
-			Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: allowed},
-		})
-	}
-	return objects
+}
+
+func atomicGroup(name string, priority int32) *scheduling.PodGroup {
+	group := podGroup(name, priority, 1)
+	group.Spec.DisruptionMode = &scheduling.DisruptionMode{All: &scheduling.AllDisruptionMode{}}
+	return group
 }
 
 func podGroup(name string, priority int32, minCount int) *scheduling.PodGroup {
@@ -50,14 +48,7 @@ func podGroup(name string, priority int32, minCount int) *scheduling.PodGroup {
 	return group
 }
 
-func pods(w *groupcycle.World) (objects []runtime.Object) {
-	for _, p := range slices.Concat(w.Running, w.Pending) {
-		objects = append(objects, podOf(w, p))
-	}
-	return objects
-}
-
-func podOf(w *groupcycle.World, p groupcycle.Pod) *v1.Pod {
+func podOf(p groupcycle.Pod) *v1.Pod {
 	container := v1.Container{Name: "main", Resources: v1.ResourceRequirements{Requests: amounts(p.Resources)}}
 	if p.HostPort != 0 {
 		container.Ports = []v1.ContainerPort{{HostPort: p.HostPort, ContainerPort: p.HostPort, Protocol: v1.ProtocolTCP}}
@@ -77,34 +68,47 @@ func podOf(w *groupcycle.World, p groupcycle.Pod) *v1.Pod {
 	if p.Group != "" {
 		pod.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &p.Group}
 	}
-	if w.NeverPreempts && p.Group == groupcycle.Job {
+	if p.NeverPreempts {
 		pod.Spec.PreemptionPolicy = new(v1.PreemptNever)
+	}
+	if p.Tolerates {
+		pod.Spec.Tolerations = []v1.Toleration{{Key: groupcycle.Taint, Operator: v1.TolerationOpExists}}
 	}
 	if p.Pool != "" {
 		pod.Spec.NodeSelector = map[string]string{groupcycle.PoolLabel: p.Pool}
 	}
 	if p.SpreadsWith != nil {
 		pod.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{{
-			TopologyKey: groupcycle.ZoneLabel, MaxSkew: 1, WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: selectApps(p.SpreadsWith...),
+			TopologyKey: p.SpreadKey(), MaxSkew: 1, WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: selectApps(p.SpreadsWith...),
 		}}
 	}
 	return pod
 }
 
 func affinity(p groupcycle.Pod) *v1.Affinity {
-	if p.RepelsOnHost == "" && p.JoinsInZone == "" {
+	if cmp.Or(p.PinnedTo, p.RepelsOnHost, p.RepelsInZone, p.JoinsInZone) == "" {
 		return nil
 	}
 	a := &v1.Affinity{}
-	if p.RepelsOnHost != "" {
-		terms := []v1.PodAffinityTerm{{TopologyKey: groupcycle.HostLabel, LabelSelector: selectApps(p.RepelsOnHost)}}
+	if p.PinnedTo != "" {
+		fields := []v1.NodeSelectorRequirement{{Key: metav1.ObjectNameField, Operator: v1.NodeSelectorOpIn, Values: []string{p.PinnedTo}}}
+		required := &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{MatchFields: fields}}}
+		a.NodeAffinity = &v1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: required}
+	}
+	if terms := append(affinityTerms(groupcycle.HostLabel, p.RepelsOnHost), affinityTerms(groupcycle.ZoneLabel, p.RepelsInZone)...); terms != nil {
 		a.PodAntiAffinity = &v1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}
 	}
-	if p.JoinsInZone != "" {
-		terms := []v1.PodAffinityTerm{{TopologyKey: groupcycle.ZoneLabel, LabelSelector: selectApps(p.JoinsInZone)}}
+	if terms := affinityTerms(groupcycle.ZoneLabel, p.JoinsInZone); terms != nil {
 		a.PodAffinity = &v1.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}
 	}
 	return a
+}
+
+func affinityTerms(key, app string) []v1.PodAffinityTerm {
+	if app == "" {
+		return nil
+	}
+	return []v1.PodAffinityTerm{{TopologyKey: key, LabelSelector: selectApps(app)}}
 }
 
 func meta(name string) metav1.ObjectMeta {

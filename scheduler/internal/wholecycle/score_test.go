@@ -1,4 +1,4 @@
-package groupcycle
+package wholecycle
 
 import (
 	"cmp"
