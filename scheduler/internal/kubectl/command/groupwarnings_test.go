@@ -21,8 +21,10 @@ func TestJobsSchedulingIsAWarning(t *testing.T) {
 		{"a basic group", fullNodes, job("scheduling: {schedulingPolicy: {basic: {}}},"), "simulate", ExitYes, warning},
 		{"a CronJob", fullNodes, cronJob, "simulate", ExitYes, warning},
 	})
+	advised := strings.Replace(job(gang), "restartPolicy", inTrain+"restartPolicy", 1)
 	started := emptyNodes + job(gang) + gangOfTwo + trainPods(3, "", "train-0", "train-1")
 	runSilentCases(t, []commandCase{
+		{"the advice is followed", fullNodes, gangOfTwo + advised, "simulate", ExitYes, "not modelled"},
 		{"an ordinary Job", fullNodes, job(""), "simulate", ExitYes, "not modelled"},
 		{"a Job of the cluster", started, "", "simulate", ExitYes, "not modelled"},
 		{"a release without the field", on136(fullNodes), job(gang), "simulate", ExitYes, warning},
