@@ -148,5 +148,6 @@ func TestPodWithANodeNameBypassesItsBasicGroup(t *testing.T) {
 	pinned := doc("v1 Pod", "new", podSpec(100, 3, inTrain+"nodeName: a1"))
 	runCases(t, []commandCase{
 		{"its kubelet rejects it", fullNodes + basicGroup, pinned, "explain", ExitNo, "It does not run on its node"},
+		{"it takes no part in the group's plan", fullNodes + basicGroup + trainPods(3, "", "train-0"), pinned, "simulate", ExitNo, "1 pod started, 1 evicted"},
 	})
 }

@@ -54,6 +54,7 @@ func TestMembersPreferencesAreAWarning(t *testing.T) {
 			template := templateOf("train", 3, "restartPolicy: Never, "+inTrain+c.spec)
 			job := workloadDoc("Job", "train", "parallelism: 2,", template)
 			running := nodeDoc("d1") + basicGroup + trainPod("train-0", "d1", 100, c.spec)
+			runningGang := strings.Replace(running, "basic: {}", "gang: {minCount: 1}", 1)
 			single := podDoc("web-1", "Deployment", "", 100, 3, c.spec)
 			runCases(t, []commandCase{
 				{"a member", c.cluster + gangOfTwo + members, "", "explain train-0", ExitYes, c.warning},
@@ -61,7 +62,7 @@ func TestMembersPreferencesAreAWarning(t *testing.T) {
 				{"a basic group", c.cluster + basicGroup + members, "", "simulate", ExitYes, c.warning},
 				{"on 1.38", c.cluster + gangOfTwo + members, "", "simulate --kubernetes-version 1.38", ExitYes, c.warning},
 				{"a manifest", c.cluster, gangOfTwo + job, "simulate", ExitYes, c.warning},
-				{"a drained member", c.cluster + running, "", "simulate --what-if node/d1=drain", ExitYes, c.warning},
+				{"a drained member", c.cluster + runningGang, "", "simulate --what-if node/d1=drain", ExitYes, c.warning},
 			})
 			runSilentCases(t, []commandCase{
 				{"no group", c.cluster + single, "", "simulate", ExitYes, "not modelled"},
@@ -90,6 +91,18 @@ func TestMembersPreferencesAreAWarning(t *testing.T) {
 		{"a tolerated taint", soft + gang(tolerates("PreferNoSchedule")), "", "simulate", ExitYes, "not modelled"},
 		{"a toleration of all effects", soft + gang(tolerates("")), "", "simulate", ExitYes, "not modelled"},
 	})
+}
+
+// The tainted node is the emptier one. A pod of a basic group that fits gets all scores, and so needs no warning.
+func TestADrainedPodOfABasicGroupAvoidsASoftTaint(t *testing.T) {
+	cluster := taintedNode("PreferNoSchedule") + nodeDoc("d1") + nodeDoc("e1") + podDoc("db-0", "StatefulSet", "e1", 1, 1, "") +
+		basicGroup + trainPod("train-0", "d1", 100, "")
+	const drain = "simulate --what-if node/d1=drain"
+	runCases(t, []commandCase{
+		{"the taint", cluster, "", drain, ExitYes, "train-0~2 +is placed on e1"},
+		{"no taint", strings.Replace(cluster, taintedNode("PreferNoSchedule"), nodeDoc("c1"), 1), "", drain, ExitYes, "train-0~2 +is placed on c1"},
+	})
+	runSilentCases(t, []commandCase{{"no warning", cluster, "", drain, ExitYes, "not modelled"}})
 }
 
 func taintedNode(effect string) string {

@@ -48,12 +48,16 @@ func aftermath(ctx context.Context, s *situation.Situation, subject *preemption.
 		}
 		return p.By.Namespace == subject.Namespace && p.By.Name == subject.Name
 	})
-	if i < 0 || !sameVictims(&r.Preemptions[i], victims) {
+	var played *simulate.Preemption
+	if i >= 0 {
+		played = joinShares(r.Preemptions[i:], len(victims))
+	}
+	if played == nil || !sameVictims(played, victims) {
 		return []string{unknown + "comes to another decision"}, nil
 	}
 	why, err := causes(ctx, s, m.Ledger, r)
-	lines := []string{whereTo(r, &r.Preemptions[i])}
-	for _, v := range r.Preemptions[i].Victims {
+	lines := []string{whereTo(r, played)}
+	for _, v := range played.Victims {
 		if cause := why[keyOf(v)]; cause != "" && len(lines) <= few {
 			lines = append(lines, fmt.Sprintf("the replacement of %s stays pending: %s", v, cause))
 		}

@@ -13,11 +13,13 @@ type ending struct {
 	*simulate.Report
 	pods     map[podKey]*simulate.PodReport
 	violated map[podKey][]string          // the PDBs that evicting a pod violated
+	placed   map[podKey]string            // the node that a pod was first bound to
 	gone     map[string][]*simulate.Event // by node
 }
 
 func newEnding(r *simulate.Report) *ending {
 	e := &ending{Report: r, pods: map[podKey]*simulate.PodReport{}, violated: map[podKey][]string{}, gone: map[string][]*simulate.Event{}}
+	e.placed = map[podKey]string{}
 	for i := range r.Pods {
 		e.pods[keyOf(r.Pods[i].Pod)] = &r.Pods[i]
 	}
@@ -25,8 +27,11 @@ func newEnding(r *simulate.Report) *ending {
 		e.violated[keyOf(v.Victim)] = append(e.violated[keyOf(v.Victim)], v.Budget.Name)
 	}
 	for i := range r.Events {
-		if event := &r.Events[i]; event.Kind == simulate.Gone {
+		switch event := &r.Events[i]; event.Kind {
+		case simulate.Gone:
 			e.gone[event.Node] = append(e.gone[event.Node], event)
+		case simulate.Placed:
+			e.placed[keyOf(event.Pod)] = cmp.Or(e.placed[keyOf(event.Pod)], event.Node)
 		}
 	}
 	return e
@@ -44,6 +49,9 @@ func (e *ending) conclude(x *item) {
 			v.Budgets[i].Violated = slices.Contains(violated, v.Budgets[i].Name)
 		}
 	}
+	if x.report.InBasicGroup {
+		e.concludeShare(r.PodGroup)
+	}
 	switch r.Node = end.Node; {
 	case end.State != simulate.Running:
 		r.State, r.Node = explanation.StateNoHelp, ""
@@ -59,6 +67,20 @@ func (e *ending) conclude(x *item) {
 				r.WaitsFor = append(r.WaitsFor, explanation.Terminating{Namespace: g.Pod.Namespace, Name: g.Pod.Name, Node: g.Node, GraceLeftSeconds: seconds(g.At - x.since)})
 			}
 		}
+	}
+}
+
+// concludeShare adds what one pod's part of a cycle does not show: the node that the scores choose, and the PDBs that its
+// victims violate together with those of the other pods.
+func (e *ending) concludeShare(d *explanation.GroupDecision) {
+	for i, a := range d.Assignments {
+		if d.Outcome == explanation.Fits {
+			d.Assignments[i].Node = e.placed[podKey{a.Namespace, a.Name}]
+		}
+	}
+	d.PDBViolations = 0
+	for _, v := range d.Victims {
+		d.PDBViolations += min(len(e.violated[podKey{v.Namespace, v.Name}]), 1)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 // same, so one priority of each such range is tried, from the lowest up. That
 // needs no assumption about filters.
 func MinPriority(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*explanation.MinPriority, error) {
+	s.NoteAlone("--min-priority", pod)
 	steps := thresholds(s)
 	for i, priority := range steps {
 		s.Progress(fmt.Sprintf("trying priority %d (%d of %d)", priority, i+1, len(steps)))

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/basic"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler"
 	"example.com/preemption/scheduler/explanation"
@@ -160,6 +161,10 @@ func preemptors(ctx context.Context, s *situation.Situation, e *explanation.Evic
 			return nil
 		}
 		p := d.Pods[0]
+		if d.Gang != nil && s.InBasicGroup(p) {
+			hasItsVictim := func(share basic.Share) bool { return slices.ContainsFunc(share.Victims, hasPod) }
+			p = d.Pods[max(0, slices.IndexFunc(basic.Split(d.Cluster, d.Gang), hasItsVictim))]
+		}
 		x := explanation.Preemptor{Namespace: p.Namespace, Name: p.Name, Priority: p.Priority, Would: slices.ContainsFunc(d.Victims(), hasPod)}
 		if d.Gang != nil {
 			x.PodGroup = d.Gang.Gang.Name

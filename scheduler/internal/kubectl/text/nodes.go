@@ -12,7 +12,11 @@ import (
 // nodes says why nodes do not do: by reason, or node by node with every step.
 func (p *Printer) nodes(w *writer, r *explain.Report) {
 	if p.Steps {
-		w.section("Node by node")
+		title := "Node by node"
+		if r.Gang != nil {
+			title += ", for the pod alone without its group"
+		}
+		w.section(title)
 		for i := range r.Examination.Nodes {
 			n := &r.Examination.Nodes[i]
 			p.node(w, n, r.DetailForPeople(n.Node.Name))

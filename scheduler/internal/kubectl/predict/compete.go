@@ -1,0 +1,64 @@
+package predict
+
+import (
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
+
+	"example.com/preemption"
+	"example.com/preemption/simulate"
+)
+
+// A plan for a pod group offers a free device or volume to every member. kube-scheduler reserves it for the first, and so may
+// make another plan. That shows here once a member finds it gone from its planned node. If none does, the plan is the same.
+
+// scarce says what each filter hands out.
+var scarce = map[string]string{names.DynamicResources: "devices", names.VolumeBinding: "volumes"}
+
+// followPlans checks the plans for the pods of a cycle, and remembers the new one.
+func (m *Model) followPlans(d simulate.Decision) error {
+	for _, p := range d.Pods {
+		if err := m.noteCompetition(d.Cluster, p); err != nil {
+			return err
+		}
+	}
+	if d.Gang != nil {
+		for _, a := range d.Gang.Assignments {
+			m.planned[a.Pod.String()] = a.Node
+		}
+	}
+	return nil
+}
+
+// noteCompetition warns if a member's planned node has run out of the devices or volumes that it needs.
+func (m *Model) noteCompetition(c *preemption.Cluster, p *preemption.Pod) error {
+	node := m.planned[p.String()]
+	if node == nil {
+		return nil
+	}
+	for _, f := range m.Ledger.Filters() {
+		what := scarce[f.Name()]
+		if what == "" {
+			continue
+		}
+		status, err := statusOn(c, f, p, node)
+		if err != nil {
+			return err
+		}
+		if !status.Fits() {
+			m.situation.Note("the members of PodGroup %s/%s compete for %s, which is not modelled: "+
+				"some of them may not fit, and kube-scheduler may evict other pods than this answer", p.Namespace, p.Group, what)
+		}
+	}
+	return nil
+}
+
+func statusOn(c *preemption.Cluster, f preemption.Filter, p *preemption.Pod, n *preemption.Node) (preemption.Status, error) {
+	prepared, err := f.Prepare(p, c)
+	if prepared == nil || err != nil {
+		return preemption.Status{}, err
+	}
+	run, err := prepared.Begin(n)
+	if err != nil {
+		return preemption.Status{}, err
+	}
+	return run.Fits()
+}
