@@ -80,7 +80,8 @@ type Explanation struct {
 	Details map[string]string `json:"details,omitempty"`
 	// WaitsFor are the terminating pods that the pod waits for.
 	WaitsFor []Terminating `json:"waitsFor,omitempty"`
-	// PodGroup is the decision on the gang that the pod belongs to.
+	// PodGroup is the decision on the gang that the pod belongs to. In a [List], a pod of a basic group has
+	// only its own share of it.
 	PodGroup *GroupDecision `json:"podGroup,omitempty"`
 	// Message is the text of the scheduler's FailedScheduling event, "" if the pod
 	// fits or is not tried.
