@@ -80,6 +80,74 @@ func TestWhenAPreemptorClearsALowerNomination(t *testing.T) {
 	}
 }
 
+// Api and the lower web both wait for 2 of a node's 8 GPUs. Each row has something else that may keep them apart.
+func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
+	repelling := func(app string) *preemption.Constraints {
+		selector := &preemption.Selector{MatchLabels: map[string]string{"app": app}}
+		return &preemption.Constraints{PodAntiAffinity: list(preemption.PodAffinityTerm{TopologyKey: "host", Selector: selector})}
+	}
+	atMost := func(pods int) []preemption.Filter {
+		return append(preemption.DefaultFilters(), preemption.PodsFilter("AtMost", true,
+			func(_ *preemption.Pod, _ *preemption.Node, others []*preemption.Pod) preemption.Status {
+				if len(others) >= pods {
+					return preemption.Status{Code: preemption.Unschedulable}
+				}
+				return preemption.Status{}
+			}))
+	}
+	for _, row := range []struct {
+		name         string
+		ofAPI, ofWeb *preemption.Constraints
+		filters      []preemption.Filter
+		isStuck      bool // the terminating pod of 6 GPUs
+		cleared      string
+	}{
+		{name: "api repels web", ofAPI: repelling("web"), cleared: "web"},
+		{name: "web repels api", ofWeb: repelling("api"), cleared: "web"},
+		{name: "both repel a terminating pod", ofAPI: repelling("small"), ofWeb: repelling("small")},
+		{name: "a custom filter allows one pod", filters: atMost(1), cleared: "web"},
+		{name: "a custom filter allows two", filters: atMost(2)},
+		{name: "a pod is stuck", isStuck: true, cleared: "web"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			api, web := pod("api", "", "", 9, gpus(2)), nominee("web", "", "a1", 5, gpus(2))
+			small, large := deleted(time.Minute, pod("small", "", "a1", 1, gpus(2))), deleted(time.Minute, pod("large", "", "a1", 1, gpus(6)))
+			api.Constraints, web.Constraints = row.ofAPI, row.ofWeb
+			if row.isStuck {
+				deleted(-time.Hour, large)
+			}
+			s := state{Nodes: machines("a1"), Pods: list(api, web, small, large), CustomGroups: true}
+			for _, p := range s.Pods {
+				p.Labels = map[string]string{"app": p.Name}
+			}
+			e := preemption.Evaluator{Filters: row.filters, Eligible: preemption.SpareStuck(noon, time.Minute)}
+			wantCleared := func(by string, deleted, cleared []*preemption.Pod) {
+				want(t, "the number of victims of "+by, len(deleted), 0)
+				want(t, "cleared by "+by, strings.Join(names(cleared), " "), row.cleared)
+			}
+			for _, s.Queues = range list(nil, list(queue("team", nil))) {
+				for _, planner := range bothPlanners {
+					r := askGang(t, e, cluster(t, s), &preemption.Gang{Name: "api", Priority: 9, Members: list(api)}, planner)
+					wantCleared(fmt.Sprintf("%T with %d queues", planner, len(s.Queues)), r.Delete, r.ClearNominations)
+				}
+			}
+			r := askPod(t, e, cluster(t, s), api)
+			wantCleared("a pod among tenants", r.Delete, r.ClearNominations)
+		})
+	}
+}
+
+// The room beside high suffices for one member. If that one stayed nominated, the gang would go on waiting in vain.
+func TestAWaitClearsAGroupsPodsOnItsNodeTogether(t *testing.T) {
+	members := inGroup("job", nominee("job0", "ads", "a1", 0, gpus(3)), nominee("job1", "ads", "a1", 0, gpus(3)))
+	for highGPUs, nominees := range map[int64]string{2: "high job0 job1", 4: "high"} {
+		c := twoTeams(t, machines("a1"), append(members, evicted(pod("victim", "web", "a1", 0, gpus(8))))...)
+		want(t, "SetPodGroup", c.SetPodGroup(group("job", 0)), nil)
+		askAndCommit(t, c, pod("high", "ads", "", 100, gpus(highGPUs)))
+		want(t, "the nominees", nomineesOf(c, "a1"), nominees)
+	}
+}
+
 // twoTeams has nodes of 8 GPUs, which are all guaranteed to ads.
 func twoTeams(t *testing.T, nodes []*preemption.Node, running ...*preemption.Pod) *preemption.Cluster {
 	queues := list(queue("ads", gpus(int64(8*len(nodes)))), queue("web", resources{gpu: 0}))

@@ -65,6 +65,7 @@ type rollouts struct {
 
 	evaluator preemption.Evaluator
 	planner   preemption.Planner
+	repels    bool // some jobs have anti-affinity to others
 
 	jobs        int
 	pending     []*preemption.Gang // the highest priority first; a job of one pod is asked about as a pod
@@ -73,9 +74,10 @@ type rollouts struct {
 }
 
 func newRollouts(t *testing.T, state preemption.ClusterState, seed uint64) *rollouts {
-	s := &rollouts{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 27))}
+	s := &rollouts{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 27)), repels: seed%7 < 2}
 	for i := range 2 + s.random.IntN(3) {
 		n := &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: preemption.Resources{"gpu": 8, preemption.PodCount: 110}}
+		n.Labels = map[string]string{"host": n.Name}
 		state.Nodes = append(state.Nodes, n)
 	}
 	s.cluster = fixture.NewCluster(t, state)
@@ -112,6 +114,11 @@ func (s *rollouts) newJob(pods int, gpus int64) *preemption.Gang {
 	first := preemption.Pod{Priority: g.Priority, Requests: preemption.Resources{"gpu": gpus}}
 	if queues := s.cluster.Queues(); len(queues) > 0 {
 		first.Queue = queues[s.random.IntN(len(queues))].Name
+	}
+	first.Labels = map[string]string{"app": fmt.Sprint(s.jobs % 4)}
+	if s.repels && s.jobs%4 == 0 {
+		selector := &preemption.Selector{MatchLabels: map[string]string{"app": "1"}}
+		first.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: "host", Selector: selector}}}
 	}
 	if pods > 1 {
 		first.Group = g.Name
@@ -243,14 +250,14 @@ func (s *rollouts) decideAndCommit(g *preemption.Gang) *preemption.GangResult {
 	}
 }
 
-// checkWait looks at a committed plan that evicts nobody. With tenants, it may clear only a nominee that has no room left.
-// No queue has a limit, so it needs nobody's quota.
+// checkWait looks at a committed plan that evicts nobody. With tenants, it may clear only a job that has no room left on
+// the node. No queue has a limit, so it needs nobody's quota.
 func (s *rollouts) checkWait(g *preemption.Gang, r *preemption.GangResult, nominatedBefore map[string]string) {
 	isLower := func(p *preemption.Pod) bool { return p.Priority < g.Priority }
 	if slices.ContainsFunc(s.cluster.NominatedTo(r.Assignments[0].Node.Name), isLower) || len(r.ClearNominations) > 0 {
 		s.sharedWaits++
 	}
-	if len(s.cluster.Queues()) == 0 {
+	if len(s.cluster.Queues()) == 0 || s.repels { // the sums below know only GPUs
 		return
 	}
 	for _, cleared := range r.ClearNominations {
@@ -264,7 +271,12 @@ func (s *rollouts) checkWait(g *preemption.Gang, r *preemption.GangResult, nomin
 				free -= p.Requests["gpu"]
 			}
 		}
-		if cleared.Requests["gpu"] <= free {
+		for _, p := range r.ClearNominations {
+			if p == cleared || p.Group != "" && p.Group == cleared.Group && nominatedBefore[p.Name] == n.Name {
+				free -= p.Requests["gpu"]
+			}
+		}
+		if free >= 0 {
 			s.t.Fatalf("seed %d: %s only waits, but clears %s, for which %s still has room", s.seed, g.Name, cleared, n.Name)
 		}
 	}

@@ -1,0 +1,89 @@
+package preemption
+
+import (
+	"context"
+	"slices"
+)
+
+// A rollout has deleted a pod, and a lower nominee waits for its room. A higher pod that waits for the same room gets that
+// plan anew in each cycle. So it may clear the nomination only if the two cannot both start there. Otherwise the nominee
+// would set it again, and the next cycle would clear it again.
+
+// A sharedWait is a node on which a plan needs only the room of terminating pods.
+type sharedWait struct {
+	*Evaluator
+	cluster   *Cluster
+	node      *Node
+	newcomers []*Pod // the plan's pods there
+	leaving   []*Pod // the terminating pods that are not stuck
+	staying   []*Pod // the other bound pods
+}
+
+func (e *Evaluator) newSharedWait(ctx context.Context, c *Cluster, preemptor *Pod, n *Node, newcomers []*Pod) *sharedWait {
+	w := &sharedWait{Evaluator: e, cluster: c, node: n, newcomers: newcomers}
+	for _, p := range c.PodsOn(n) {
+		if p.Termination == NotTerminating || ctx.Err() == nil && isStuck(e.Eligible, preemptor, p, n) {
+			w.staying = append(w.staying, p)
+		} else {
+			w.leaving = append(w.leaving, p)
+		}
+	}
+	return w
+}
+
+// displaced returns those of the yielding nominees that cannot start beside the newcomers. The most important keep their
+// place first. A group's pods go together, or the rest would keep a gang waiting for a place that is too small.
+func (w *sharedWait) displaced(holding, yielding []*Pod) (displaced []*Pod) {
+	yielding = slices.Clone(yielding)
+	w.cluster.sortNominees(yielding)
+	for _, job := range byGroup(yielding) {
+		if w.keepsOut(job, holding) {
+			displaced = append(displaced, job...)
+		} else {
+			holding = slices.Concat(holding, job)
+		}
+	}
+	return displaced
+}
+
+func (w *sharedWait) keepsOut(job, holding []*Pod) bool {
+	for i, nominee := range job {
+		others := slices.Concat(holding, job[:i])
+		if competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, others), w.node) || w.filtersKeepOut(nominee, others) {
+			return true
+		}
+	}
+	return false
+}
+
+// filtersKeepOut reports whether the filters keep a nominee and the newcomers apart. The nominee's filters may be prepared
+// without the newcomers' anti-affinity, because those are not nominated yet. So such a newcomer is tested too.
+func (w *sharedWait) filtersKeepOut(nominee *Pod, others []*Pod) bool {
+	repels := func(p *Pod) bool {
+		return p.Constraints != nil && len(p.Constraints.PodAntiAffinity) > 0 && w.isRefusedOnlyBeside(p, others, nominee)
+	}
+	return w.isRefusedOnlyBeside(nominee, others, w.newcomers...) || slices.ContainsFunc(w.newcomers, repels)
+}
+
+// isRefusedOnlyBeside reports whether a pod fits beside the others, but not once the rivals are there too. A filter's error
+// counts as a refusal, and the pod's own decision reports it.
+func (w *sharedWait) isRefusedOnlyBeside(p *Pod, others []*Pod, rivals ...*Pod) bool {
+	filters, err := prepare(w.filters(), p, w.cluster)
+	return err == nil && !w.fitsBeside(filters, slices.Concat(others, rivals)) && w.fitsBeside(filters, others)
+}
+
+// fitsBeside is the fit test beside some pending pods, once the leaving pods are gone.
+func (w *sharedWait) fitsBeside(filters Prepared, pending []*Pod) bool {
+	run, err := filters.Begin(w.node)
+	if err != nil {
+		return false
+	}
+	for _, p := range w.leaving {
+		if err := run.Remove(p, w.node); err != nil {
+			return false
+		}
+	}
+	test := fitTest{node: w.node, run: run, nominated: pending}
+	fits, err := test.passes()
+	return err == nil && fits
+}
