@@ -56,20 +56,11 @@ func (w *sharedWait) keepsOut(job, holding []*Pod) bool {
 	return false
 }
 
-// filtersKeepOut reports whether the filters keep a nominee and the newcomers apart. The nominee's filters may be prepared
-// without the newcomers' anti-affinity, because those are not nominated yet. So such a newcomer is tested too.
+// filtersKeepOut reports whether the nominee's filters refuse it because of the newcomers, as for anti-affinity. If they
+// do not, its next decision would only come back. A filter's error counts as a refusal, and that decision reports it.
 func (w *sharedWait) filtersKeepOut(nominee *Pod, others []*Pod) bool {
-	repels := func(p *Pod) bool {
-		return p.Constraints != nil && len(p.Constraints.PodAntiAffinity) > 0 && w.isRefusedOnlyBeside(p, others, nominee)
-	}
-	return w.isRefusedOnlyBeside(nominee, others, w.newcomers...) || slices.ContainsFunc(w.newcomers, repels)
-}
-
-// isRefusedOnlyBeside reports whether a pod fits beside the others, but not once the rivals are there too. A filter's error
-// counts as a refusal, and the pod's own decision reports it.
-func (w *sharedWait) isRefusedOnlyBeside(p *Pod, others []*Pod, rivals ...*Pod) bool {
-	filters, err := prepare(w.filters(), p, w.cluster)
-	return err == nil && !w.fitsBeside(filters, slices.Concat(others, rivals)) && w.fitsBeside(filters, others)
+	filters, err := prepare(w.filters(), nominee, w.cluster)
+	return err == nil && !w.fitsBeside(filters, slices.Concat(others, w.newcomers)) && w.fitsBeside(filters, others)
 }
 
 // fitsBeside is the fit test beside some pending pods, once the leaving pods are gone.

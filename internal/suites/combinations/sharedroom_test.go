@@ -102,7 +102,7 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 		isStuck      bool // the terminating pod of 6 GPUs
 		cleared      string
 	}{
-		{name: "api repels web", ofAPI: repelling("web"), cleared: "web"},
+		{name: "api and its old pod repel web", ofAPI: repelling("web"), cleared: "web"},
 		{name: "web repels api", ofWeb: repelling("api"), cleared: "web"},
 		{name: "both repel a terminating pod", ofAPI: repelling("small"), ofWeb: repelling("small")},
 		{name: "a custom filter allows one pod", filters: atMost(1), cleared: "web"},
@@ -112,7 +112,7 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			api, web := pod("api", "", "", 9, gpus(2)), nominee("web", "", "a1", 5, gpus(2))
 			small, large := deleted(time.Minute, pod("small", "", "a1", 1, gpus(2))), deleted(time.Minute, pod("large", "", "a1", 1, gpus(6)))
-			api.Constraints, web.Constraints = row.ofAPI, row.ofWeb
+			api.Constraints, large.Constraints, web.Constraints = row.ofAPI, row.ofAPI, row.ofWeb
 			if row.isStuck {
 				deleted(-time.Hour, large)
 			}
