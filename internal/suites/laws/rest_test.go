@@ -17,8 +17,9 @@ import (
 // A scheduler asks about its pending pods again and again, and each nomination that changes costs it a request. So while
 // nothing happens, a further pass must change no nomination, not even to set it again.
 //
-// With tenants the law is narrower, as docs/tenants.md says. Each nominee is planned afresh, so some can keep exchanging
-// their nodes. That has to stay rare, and nothing else may keep the nominations changing.
+// The law is narrower where a nominee may leave a node on which it could wait. With tenants each is planned afresh, and with
+// WaitFor one may step aside. Pods can then keep taking each other's places, as docs/tenants.md and docs/waiting.md say.
+// That has to stay rare, and nothing else may keep the nominations changing.
 func TestNominationsComeToRest(t *testing.T) {
 	t.Parallel()
 	teams := []*preemption.Queue{
@@ -45,7 +46,7 @@ func TestNominationsComeToRest(t *testing.T) {
 					chases++
 				}
 			}
-			t.Logf("nominees keep exchanging nodes in %d of %d clusters", chases, clusters)
+			t.Logf("nominees keep taking turns in %d of %d clusters", chases, clusters)
 			if chases > 1+clusters/50 {
 				t.Error("want that in at most 2 of 100")
 			}
@@ -85,7 +86,7 @@ func newRollouts(t *testing.T, state preemption.ClusterState, seed uint64) *roll
 		gpus := int64(2) << s.random.IntN(3)
 		for range 8 / gpus {
 			p := s.newJob(1, gpus).Members[0]
-			p.NodeName = n.Name
+			p.NodeName, p.Priority = n.Name, p.Priority-3 // so that most jobs may wait for it, even without tenants
 			s.check(s.cluster.AddPod(p))
 		}
 	}
@@ -174,7 +175,7 @@ func (s *rollouts) passUntilRest() {
 		case !p.renominated:
 			return
 		case repeatsFrom < 0:
-		case lastMove >= repeatsFrom && len(s.cluster.Queues()) > 0:
+		case lastMove >= repeatsFrom && (len(s.cluster.Queues()) > 0 || s.evaluator.WaitFor != nil):
 			s.chased = true
 			return
 		default:
@@ -187,20 +188,18 @@ func (s *rollouts) passUntilRest() {
 type passReport struct {
 	acted       bool // a pod was bound or evicted
 	renominated bool
-	moved       bool // a nominee has chosen another node
+	moved       bool // a nominee has chosen another node, or has stepped aside
 }
 
 func (s *rollouts) pass() (p passReport) {
 	for _, g := range slices.Clone(s.pending) {
 		before := s.nominations()
-		acted := s.schedule(g, before)
+		r := s.schedule(g, before)
 		after := s.nominations()
-		hasMoved := func(m *preemption.Pod) bool {
-			return before[m.Name] != "" && after[m.Name] != "" && before[m.Name] != after[m.Name]
-		}
-		p.acted = p.acted || acted
+		hasLeft := func(m *preemption.Pod) bool { return before[m.Name] != "" && before[m.Name] != after[m.Name] }
+		p.acted = p.acted || r.Outcome == preemption.OutcomeFits || len(r.Delete) > 0
 		p.renominated = p.renominated || !maps.Equal(before, after)
-		p.moved = p.moved || slices.ContainsFunc(g.Members, hasMoved)
+		p.moved = p.moved || r.Outcome == preemption.OutcomePreempt && slices.ContainsFunc(g.Members, hasLeft)
 	}
 	return p
 }
@@ -215,14 +214,13 @@ func (s *rollouts) nominations() map[string]string {
 	return nodes
 }
 
-// schedule reports whether it has bound or evicted a pod.
-func (s *rollouts) schedule(g *preemption.Gang, nominatedBefore map[string]string) bool {
+func (s *rollouts) schedule(g *preemption.Gang, nominatedBefore map[string]string) *preemption.GangResult {
 	r := s.decideAndCommit(g)
 	if r.Outcome == preemption.OutcomePreempt && len(r.Delete) == 0 {
 		s.checkWait(g, r, nominatedBefore)
 	}
 	if r.Outcome != preemption.OutcomeFits {
-		return len(r.Delete) > 0
+		return r
 	}
 	for _, a := range r.Assignments {
 		p := a.Pod.Clone()
@@ -230,7 +228,7 @@ func (s *rollouts) schedule(g *preemption.Gang, nominatedBefore map[string]strin
 		s.check(s.cluster.UpdatePod(p))
 	}
 	s.pending = slices.DeleteFunc(s.pending, func(other *preemption.Gang) bool { return other == g })
-	return true
+	return r
 }
 
 // decideAndCommit returns the decision for a single pod as a gang's.
