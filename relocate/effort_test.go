@@ -95,3 +95,36 @@ func TestOnlyCountingPodsCostsSteps(t *testing.T) {
 		}
 	}
 }
+
+// No other pod can make a node feasible for node affinity or anti-affinity, so such a member needs no further steps.
+func TestOnlyAMemberThatDependsOnOthersRaisesTheAllowance(t *testing.T) {
+	allowanceFor := func(constraints *preemption.Constraints) int {
+		c, err := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{{Name: "a"}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		job := &preemption.Gang{Members: []*preemption.Pod{{Name: "member", Constraints: constraints}}}
+		d, err := newDraft(t.Context(), &Mover{Movable: func(*preemption.Pod) bool { return true }}, c, job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, allowance := effortFor(d)
+		return allowance
+	}
+	term := []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: &preemption.Selector{}}}
+	spread := []preemption.TopologySpreadConstraint{{TopologyKey: "rack", MaxSkew: 1, Selector: &preemption.Selector{}}}
+	inARack := []preemption.NodeSelectorTerm{{MatchExpressions: []preemption.Requirement{{Key: "rack", Operator: preemption.SelectorExists}}}}
+	for name, k := range map[string]struct {
+		constraints preemption.Constraints
+		raises      bool
+	}{
+		"node affinity": {preemption.Constraints{NodeAffinity: inARack}, false},
+		"anti-affinity": {preemption.Constraints{PodAntiAffinity: term}, false},
+		"affinity":      {preemption.Constraints{PodAffinity: term}, true},
+		"a spread":      {preemption.Constraints{TopologySpread: spread}, true},
+	} {
+		if raises := allowanceFor(&k.constraints) > allowanceFor(nil); raises != k.raises {
+			t.Errorf("%s raises the allowance: %t, want %t", name, raises, k.raises)
+		}
+	}
+}
