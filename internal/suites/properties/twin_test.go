@@ -205,6 +205,9 @@ func (w twin) search(d *verdict, potential []*preemption.Node, status map[*preem
 	alive := func(p *preemption.Pod) bool { return p.Termination == preemption.NotTerminating }
 	d.Delete = podNames(naive.Filtered(best.Pods(), alive))
 	d.Terminating = podNames(naive.Filtered(best.Pods(), func(p *preemption.Pod) bool { return !alive(p) }))
+	if len(d.Delete) == 0 && !w.Before("1.35") { // kube-scheduler clears nominations only when it sends a request for a victim
+		return
+	}
 	d.ClearNominations = podNames(naive.Filtered(w.NominatedTo(best.Node), func(p *preemption.Pod) bool {
 		return p.Priority < w.Preemptor.Priority && !w.IsPreemptor(p)
 	}))
