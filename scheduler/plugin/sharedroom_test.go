@@ -37,7 +37,9 @@ func TestOnlyAnEvictionClearsALowerNomination(t *testing.T) {
 				b.fatal(b.client.Tracker().Add(lower))
 				b.nominate(lower, "n1")
 
-				_, status := b.schedule(pod("api", "", 100, 1000, 0))
+				api := pod("api", "", 100, 1000, 0)
+				b.fatal(b.pods.Add(api))
+				_, status, _ := b.postFilter(api) // schedule would change the nominees while the evictions read them
 				synctest.Wait()
 				cleared := slices.ContainsFunc(b.client.Actions(), func(a clienttesting.Action) bool {
 					patch, isPatch := a.(clienttesting.PatchAction)
