@@ -32,28 +32,18 @@ func (e *Evaluator) newSharedWait(ctx context.Context, c *Cluster, preemptor *Po
 }
 
 // displaced returns those of the yielding nominees that cannot start beside the newcomers. The most important keep their
-// place first. A group's pods go together, or the rest would keep a gang waiting for a place that is too small.
+// place first.
 func (w *sharedWait) displaced(holding, yielding []*Pod) (displaced []*Pod) {
-	yielding = slices.Clone(yielding)
+	holding, yielding = slices.Clone(holding), slices.Clone(yielding)
 	w.cluster.sortNominees(yielding)
-	for _, job := range byGroup(yielding) {
-		if w.keepsOut(job, holding) {
-			displaced = append(displaced, job...)
+	for _, nominee := range yielding {
+		if competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, holding), w.node) || w.filtersKeepOut(nominee, holding) {
+			displaced = append(displaced, nominee)
 		} else {
-			holding = slices.Concat(holding, job)
+			holding = append(holding, nominee)
 		}
 	}
 	return displaced
-}
-
-func (w *sharedWait) keepsOut(job, holding []*Pod) bool {
-	for i, nominee := range job {
-		others := slices.Concat(holding, job[:i])
-		if competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, others), w.node) || w.filtersKeepOut(nominee, others) {
-			return true
-		}
-	}
-	return false
 }
 
 // filtersKeepOut reports whether the nominee's filters refuse it because of the newcomers, as for anti-affinity. If they

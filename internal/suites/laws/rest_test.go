@@ -248,8 +248,8 @@ func (s *rollouts) decideAndCommit(g *preemption.Gang) *preemption.GangResult {
 	}
 }
 
-// checkWait looks at a committed plan that evicts nobody. With tenants, it may clear only a job that has no room left on
-// the node. No queue has a limit, so it needs nobody's quota.
+// checkWait looks at a committed plan that evicts nobody. With tenants, it may clear only a nominee that has no room left.
+// No queue has a limit, so it needs nobody's quota.
 func (s *rollouts) checkWait(g *preemption.Gang, r *preemption.GangResult, nominatedBefore map[string]string) {
 	isLower := func(p *preemption.Pod) bool { return p.Priority < g.Priority }
 	if slices.ContainsFunc(s.cluster.NominatedTo(r.Assignments[0].Node.Name), isLower) || len(r.ClearNominations) > 0 {
@@ -269,12 +269,7 @@ func (s *rollouts) checkWait(g *preemption.Gang, r *preemption.GangResult, nomin
 				free -= p.Requests["gpu"]
 			}
 		}
-		for _, p := range r.ClearNominations {
-			if p == cleared || p.Group != "" && p.Group == cleared.Group && nominatedBefore[p.Name] == n.Name {
-				free -= p.Requests["gpu"]
-			}
-		}
-		if free >= 0 {
+		if cleared.Requests["gpu"] <= free {
 			s.t.Fatalf("seed %d: %s only waits, but clears %s, for which %s still has room", s.seed, g.Name, cleared, n.Name)
 		}
 	}
