@@ -165,7 +165,7 @@ func isLabelName(s string) bool {
 
 // isSubdomain: lower-case DNS labels joined by dots, up to 253 characters.
 func isSubdomain(s string) bool {
-	if s == "" || len(s) > maxLabelPrefix {
+	if len(s) > maxLabelPrefix {
 		return false
 	}
 	prev := byte('.')

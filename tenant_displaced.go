@@ -32,9 +32,8 @@ func (e *Evaluator) newSharedWait(ctx context.Context, c *Cluster, preemptor *Po
 }
 
 // displaced returns those of the yielding nominees that cannot start beside the newcomers. The most important keep their
-// place first.
+// place first. It changes both lists.
 func (w *sharedWait) displaced(holding, yielding []*Pod) (displaced []*Pod) {
-	holding, yielding = slices.Clone(holding), slices.Clone(yielding)
 	w.cluster.sortNominees(yielding)
 	for _, nominee := range yielding {
 		if competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, holding), w.node) || w.filtersKeepOut(nominee, holding) {
