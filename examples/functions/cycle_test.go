@@ -13,8 +13,15 @@ import (
 // The README's fits knows only resources, so choose is asked in the clusters where those decide. It is only for a pod that
 // may preempt, and says nothing of nominations, so Preempt takes the other steps.
 func TestChooseFollowsTheWholeCycle(t *testing.T) {
-	needsOtherFilters := func(r podcycle.Record) bool { return !podcycle.Generate(r.Seed).Plain }
-	records := slices.DeleteFunc(size.Some(podcycle.ReadRecording(t, "../../")), needsOtherFilters)
+	podcycle.ForEachRecording(t, "../../", compareChoose)
+}
+
+func compareChoose(t *testing.T, records []podcycle.Record) {
+	printed := release
+	defer func() { release = printed }()
+	release = records[0].Release // as its comment asks
+	needsOtherFilters := func(r podcycle.Record) bool { return !r.World().Plain }
+	records = slices.DeleteFunc(size.Some(records), needsOtherFilters)
 	choices := 0
 	podcycle.Compare(t, records, func(ctx context.Context, c *preemption.Cluster, pod *preemption.Pod) (*preemption.Result, error) {
 		r, err := new(preemption.Evaluator).Preempt(ctx, c, pod)

@@ -3,6 +3,7 @@
 package podcycle
 
 import (
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -16,13 +17,15 @@ import (
 const root = "../../../"
 
 func TestAnEvaluatorFollowsTheWholeCycle(t *testing.T) {
-	records := size.Some(podcycle.ReadRecording(t, root))
 	for name, route := range fixture.BothWays(&preemption.Evaluator{}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tally := podcycle.Compare(t, records, route)
+			shown := map[string]int{}
+			podcycle.ForEachRecording(t, root, func(t *testing.T, records []podcycle.Record) {
+				maps.Copy(shown, podcycle.Compare(t, size.Some(records), route).ByRow)
+			})
 			for _, d := range podcycle.Deviations {
-				if tally.ByRow[d.Row] == 0 && !size.Quick() {
+				if shown[d.Row] == 0 && !size.Quick() {
 					t.Errorf("no attempt shows the deviation %q", d.Row)
 				}
 			}

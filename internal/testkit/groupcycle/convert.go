@@ -2,6 +2,8 @@ package groupcycle
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 
 	"example.com/preemption"
 )
@@ -19,11 +21,11 @@ func (n Node) Convert() *preemption.Node {
 // Convert returns the pod in the library's type.
 func (p Pod) Convert() *preemption.Pod {
 	pod := &preemption.Pod{
-		Namespace: Namespace, Name: p.Name, UID: p.Name, Labels: map[string]string{AppLabel: p.App},
+		Namespace: Namespace, Name: p.Name, UID: p.Name, Labels: p.Labels(), Termination: p.Termination,
 		Owner: preemption.Owner{Kind: "ReplicaSet", Name: p.App}, Group: p.Group, Priority: p.Priority,
 		Requests: p.amounts(), NodeName: p.Node, NominatedNode: p.Nominated, Constraints: p.constraints(),
 	}
-	if p.Node != "" {
+	if p.Node != "" && !p.Unstarted {
 		pod.Start = Epoch.Add(-p.Age)
 	}
 	if p.NeverPreempts {
@@ -39,6 +41,18 @@ func (p Pod) Convert() *preemption.Pod {
 		pod.NodeSelector = map[string]string{PoolLabel: p.Pool}
 	}
 	return pod
+}
+
+// Convert returns the groups in the library's type.
+func (groups Groups) Convert() (converted []*preemption.PodGroup) {
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		group := &preemption.PodGroup{Namespace: Namespace, Name: name, Priority: groups[name].Priority}
+		if groups[name].Atomic {
+			group.DisruptionMode = preemption.DisruptAll
+		}
+		converted = append(converted, group)
+	}
+	return converted
 }
 
 func (r Resources) amounts() preemption.Resources {
@@ -72,5 +86,8 @@ func affinityTerms(key, app string) []preemption.PodAffinityTerm {
 
 // SelectApps returns a selector for the pods of some apps.
 func SelectApps(names ...string) *preemption.Selector {
+	if names[0] == AnyApp {
+		return &preemption.Selector{}
+	}
 	return &preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: AppLabel, Operator: preemption.SelectorIn, Values: names}}}
 }

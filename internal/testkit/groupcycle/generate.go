@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"example.com/preemption"
 )
 
 const (
@@ -30,8 +32,8 @@ type generator struct {
 }
 
 // Generate returns the world of a seed. It has 5 to 150 nodes, of which most are full, and 2 to 15 pending members.
-func Generate(seed uint64) *World {
-	w := &World{AtomicGroups: map[string]int32{}, Budgets: map[string]int32{}}
+func Generate(release preemption.Release, seed uint64) *World {
+	w := &World{Release: release, Groups: Groups{}, Budgets: map[string]int32{}}
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 26)), world: w}
 	nodes := pick(g, 5, 5, 6, 8, 8, 10, 12, 16, 20, 30, 60, 150)
 	pending := 2 + g.IntN(min(nodes, 14))
@@ -42,6 +44,9 @@ func Generate(seed uint64) *World {
 	w.MinCount = g.minCount(pending + len(started))
 	priorities := g.addApps()
 	g.addNodes(nodes, started, priorities)
+	if HasQuirks(release) {
+		g.addQuirks()
+	}
 	return w
 }
 
@@ -83,7 +88,7 @@ func (g *generator) memberShapes() []Pod {
 }
 
 func (g *generator) memberShape() Pod {
-	p := Pod{App: Job, Group: Job, Priority: Priority}
+	p := Pod{App: Job, Group: Job, Priority: Priority, NeverPreempts: g.world.NeverPreempts}
 	p.GPUs = pick[int64](g, 1, 2, 4, 4, 8, 8)
 	p.MilliCPU = p.GPUs * pick[int64](g, 1000, 2000, 3000)
 	p.MiB = p.GPUs * pick[int64](g, 2048, 8192, 12288)
@@ -206,7 +211,7 @@ func (g *generator) addNodes(count int, started []Pod, priorities [apps]int32) {
 			}
 			if g.atomicGroups && 2 <= app && app <= 4 {
 				p.Group = fmt.Sprintf("g%d-%d", app, g.IntN(1+count/5))
-				w.AtomicGroups[p.Group] = p.Priority
+				w.Groups[p.Group] = Group{Priority: p.Priority, Atomic: true}
 			}
 			w.Running = append(w.Running, p)
 			gpusToFill -= p.GPUs

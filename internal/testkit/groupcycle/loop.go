@@ -21,18 +21,18 @@ func (w *World) Play(decide Decider) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	l := &loop{cluster: cluster, gang: gang, tally: Tally{OneByOne: w.OneByOne}}
+	l := &loop{cluster: cluster, gang: gang, tally: w.NewTally()}
 	for range MaxCycles {
-		changed, err := l.cycle(decide)
-		if err != nil {
+		before := l.answer()
+		if err := l.cycle(decide); err != nil {
 			return Answer{}, err
 		}
-		if changed {
+		if !l.answer().Equal(before) {
 			continue
 		}
 		gone := l.tally.Terminate()
 		if len(gone) == 0 {
-			return l.tally.Answer(), nil
+			return before, nil
 		}
 		for _, name := range gone {
 			if err := cluster.RemovePod(Namespace, name); err != nil {
@@ -46,21 +46,31 @@ func (w *World) Play(decide Decider) (Answer, error) {
 type loop struct {
 	cluster *preemption.Cluster
 	gang    preemption.Gang // the members that are still pending
-	tally   Tally
+	tally   *Tally
 }
 
-// cycle carries out one decision, and reports whether that has evicted or bound a pod.
-func (l *loop) cycle(decide Decider) (changed bool, err error) {
+func (l *loop) answer() Answer {
+	nominations := make(map[string]string)
+	for _, n := range l.cluster.Nodes() {
+		for _, p := range l.cluster.NominatedTo(n.Name) {
+			nominations[p.Name] = n.Name
+		}
+	}
+	return l.tally.Answer(func(pod string) string { return nominations[pod] })
+}
+
+// cycle carries out one decision.
+func (l *loop) cycle(decide Decider) error {
 	if len(l.gang.Members) == 0 {
-		return false, nil
+		return nil
 	}
 	gang := l.gang
 	r, err := decide(l.cluster, &gang)
 	if err != nil {
-		return false, err
+		return err
 	}
 	if err := l.cluster.CommitGroup(r); err != nil {
-		return false, err
+		return err
 	}
 	for _, victim := range r.Delete {
 		l.tally.Evict(victim.Name)
@@ -74,10 +84,10 @@ func (l *loop) cycle(decide Decider) (changed bool, err error) {
 			continue
 		}
 		if err := l.bind(a.Pod, a.Node); err != nil {
-			return false, err
+			return err
 		}
 	}
-	return len(r.Delete) > 0 || len(l.gang.Members) < len(gang.Members), nil
+	return nil
 }
 
 // bind starts a member. The group has its minimum by the end of the cycle, so one further member is enough from now on.

@@ -1,6 +1,10 @@
 package groupcycle
 
-import "time"
+import (
+	"time"
+
+	"example.com/preemption"
+)
 
 // These are the same in all worlds.
 const (
@@ -19,6 +23,9 @@ const (
 	PoolLabel = "pool"
 )
 
+// AnyApp stands for an empty selector.
+const AnyApp = "*"
+
 // Taint is the key of the only taint, whose effect is NoSchedule.
 const Taint = "special"
 
@@ -27,16 +34,28 @@ var Epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // A World is a cluster with one pending pod group.
 type World struct {
+	Release preemption.Release
 	Nodes   []Node
 	Running []Pod // which may include members of the group
 	Pending []Pod // the other members
+	// Nominees are single pods. They fit nowhere and may not preempt, so only the group can clear their nominations.
+	Nominees []Pod
 
 	MinCount      int  // of the whole group, with its running members; zero stands for the policy basic
 	NeverPreempts bool // the members have the preemption policy Never
 	OneByOne      bool // victims terminate one at a time, and the group is tried after each
 
-	AtomicGroups map[string]int32 // the priority of each running group that can only be disrupted as a whole
-	Budgets      map[string]int32 // the disruptions that the PDB of each app allows
+	Groups  Groups
+	Budgets map[string]int32 // the disruptions that the PDB of each app allows
+}
+
+// Groups are those of the running pods, by name.
+type Groups map[string]Group
+
+// A Group has the priority of its pods.
+type Group struct {
+	Priority int32
+	Atomic   bool // it can only be disrupted as a whole
 }
 
 // Resources are what a node has, or what a pod requests.
@@ -61,9 +80,11 @@ type Pod struct {
 	Priority         int32
 	Resources
 
-	Node      string
-	Age       time.Duration // of a running pod at the Epoch, so it is negative for one that starts later
-	Nominated string
+	Node        string
+	Age         time.Duration // of a running pod at the Epoch, so it is negative for one that starts later
+	Unstarted   bool          // it is bound, but has no start time
+	Termination preemption.Termination
+	Nominated   string
 
 	NeverPreempts, Tolerates bool
 
@@ -75,6 +96,14 @@ type Pod struct {
 	JoinsInZone      string   // the app that its affinity selects
 	SpreadsWith      []string // the apps that its spread selects, with a maximum skew of one
 	SpreadsOverHosts bool     // and not over zones
+}
+
+// Labels returns nil for a pod without an app.
+func (p Pod) Labels() map[string]string {
+	if p.App == "" {
+		return nil
+	}
+	return map[string]string{AppLabel: p.App}
 }
 
 // SpreadKey returns the label by which the pod spreads.

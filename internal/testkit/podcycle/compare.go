@@ -73,7 +73,7 @@ type comparison struct {
 }
 
 func (c *comparison) replay(record Record) {
-	w := Generate(record.Seed)
+	w := record.World()
 	m := newMirror(c.t, w)
 	platform := NewPlatform(w, m)
 	for _, theirs := range record.Attempts {

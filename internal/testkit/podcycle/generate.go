@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"example.com/preemption"
 	"example.com/preemption/internal/testkit/groupcycle"
 )
 
@@ -29,9 +30,9 @@ type generator struct {
 	apps  []*Pod // a template of each
 }
 
-// Generate returns the world of a seed. It has 3 to 30 nodes. No two have the same size, and no two pods the same age.
-func Generate(seed uint64) *World {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 27)), world: &World{AtomicGroups: map[string]int32{}}}
+// Generate returns the world of a seed. It has 3 to 30 nodes, of which no two have the same size.
+func Generate(release preemption.Release, seed uint64) *World {
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 27)), world: &World{Release: release, Groups: groupcycle.Groups{}}}
 	g.nodes = pick(g, 3, 3, 4, 5, 6, 6, 8, 8, 10, 12, 16, 20, 30)
 	g.traits = traits{
 		ports: g.percent(25), repels: g.percent(30), spreads: g.percent(25), joins: g.percent(15), pools: g.percent(20),
@@ -47,6 +48,9 @@ func Generate(seed uint64) *World {
 	g.addBudgets()
 	g.addArrivals()
 	g.addDisturbances()
+	if groupcycle.HasQuirks(release) {
+		g.addQuirks()
+	}
 	return g.world
 }
 
@@ -131,8 +135,8 @@ func (g *generator) fillNodes() {
 			}
 			p.Node, p.Ready, p.Age = n.Name, true, time.Duration(100+ages[len(w.Pods)])*time.Second
 			if g.atomicGroups && app < 3 {
-				p.Group, p.replaced = fmt.Sprintf("g%d-%d", app, g.IntN(1+g.nodes/2)), false
-				w.AtomicGroups[p.Group] = p.Priority
+				p.Group = fmt.Sprintf("g%d-%d", app, g.IntN(1+g.nodes/2))
+				w.Groups[p.Group] = groupcycle.Group{Priority: p.Priority, Atomic: true}
 			}
 			w.Pods = append(w.Pods, p)
 		}
@@ -177,5 +181,26 @@ func (g *generator) addDisturbances() {
 		join := func(on *Platform) { on.join(n) }
 		intrude := func(on *Platform) { d.intrude(on, p) }
 		g.at(5*time.Second+g.upTo(80*time.Second), pick(g, d.cordon, d.taint, d.loseNode, d.cancelNominee, d.endGrace, join, intrude, intrude))
+	}
+}
+
+// addQuirks changes the running pods, and may give the only PDB or the spreads an empty selector.
+func (g *generator) addQuirks() {
+	w := g.world
+	var running []*groupcycle.Pod
+	for _, p := range w.Pods {
+		running = append(running, p.Pod)
+	}
+	groupcycle.AddQuirks(g.Rand, running, w.Groups)
+	if g.percent(35) {
+		b := Budget{Apps: []string{groupcycle.AnyApp}}
+		b.MinAvailable = max(0, w.Allowed(b)-pick[int32](g, 1, 2, 3, 5))
+		w.Budgets = []Budget{b}
+	}
+	emptySpreads := g.percent(50)
+	for _, app := range g.apps {
+		if emptySpreads && app.SpreadsWith != nil {
+			app.SpreadsWith[0] = groupcycle.AnyApp // the app's pods share this list
+		}
 	}
 }

@@ -126,7 +126,7 @@ func (on *Platform) delete(p *Pod) {
 	p.Deleted = true
 	on.watcher.PodChanged(p)
 	on.after(p.grace, func(on *Platform) { on.remove(p) })
-	if p.Node != "" && p.replaced {
+	if p.Node != "" && p.replaced && p.Group == "" { // a group's new pod would not be scheduled as a single one
 		on.after(controllerDelay, func(on *Platform) { on.add(p.named(p.Name + "r")) })
 	}
 }

@@ -4,15 +4,17 @@ import (
 	"slices"
 	"time"
 
+	"example.com/preemption"
 	"example.com/preemption/internal/testkit/groupcycle"
 )
 
 // A World is a full cluster, with what will happen to it.
 type World struct {
-	Nodes        []*groupcycle.Node // in the order in which they came
-	Pods         []*Pod             // the oldest first
-	AtomicGroups map[string]int32   // the priority of each running group that can only be disrupted as a whole
-	Budgets      []Budget           // no pod has two, because kube-scheduler would charge them in any order
+	Release preemption.Release
+	Nodes   []*groupcycle.Node // in the order in which they came
+	Pods    []*Pod             // the oldest first
+	Groups  groupcycle.Groups
+	Budgets []Budget // no pod has two, because kube-scheduler would charge them in any order
 
 	// Plain says that on a node which admits a pod, only cpu, memory and GPUs decide whether it fits.
 	Plain bool
@@ -50,7 +52,11 @@ func (w *World) Allowed(b Budget) int32 {
 }
 
 // Covers reports whether a PDB selects a pod.
-func (b Budget) Covers(p *Pod) bool { return slices.Contains(b.Apps, p.App) }
+func (b Budget) Covers(p *Pod) bool { return b.coversApp(p.App) }
+
+func (b Budget) coversApp(app string) bool {
+	return b.Apps[0] == groupcycle.AnyApp || slices.Contains(b.Apps, app)
+}
 
 // Pod returns nil for a pod that is gone.
 func (w *World) Pod(name string) *Pod {
@@ -78,16 +84,18 @@ func (w *World) hasRoom(p *Pod, n *groupcycle.Node) bool {
 	used, others := p.Resources, w.podsOn(n)
 	for _, o := range others {
 		used.MilliCPU, used.MiB, used.GPUs = used.MilliCPU+o.MilliCPU, used.MiB+o.MiB, used.GPUs+o.GPUs
-		if p.HostPort != 0 && p.HostPort == o.HostPort || p.RepelsOnHost == o.App || o.RepelsOnHost == p.App {
+		if p.HostPort != 0 && p.HostPort == o.HostPort || p.repels(o) || o.repels(p) {
 			return false
 		}
 	}
 	return used.MilliCPU <= n.MilliCPU && used.MiB <= n.MiB && used.GPUs <= n.GPUs && int64(len(others)) < n.Slots
 }
 
+func (p *Pod) repels(other *Pod) bool { return p.RepelsOnHost != "" && p.RepelsOnHost == other.App }
+
 // named returns a pod with the same template.
 func (p *Pod) named(name string) *Pod {
 	spec := *p.Pod
-	spec.Name, spec.Node, spec.Nominated = name, "", ""
+	spec.Name, spec.Node, spec.Nominated, spec.Unstarted = name, "", "", false
 	return &Pod{Pod: &spec, grace: p.grace, startup: p.startup, replaced: p.replaced}
 }

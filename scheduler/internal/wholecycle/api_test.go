@@ -81,6 +81,12 @@ func (a *apiServer) pod(name string) (*v1.Pod, error) {
 	return o.(*v1.Pod), nil
 }
 
+func (a *apiServer) nominationOf(name string) string {
+	pod, err := a.pod(name)
+	a.check(err)
+	return pod.Status.NominatedNodeName
+}
+
 // A versionedStore gives each change a new resource version, without which the scheduler would ignore it.
 type versionedStore struct {
 	clienttesting.ObjectTracker

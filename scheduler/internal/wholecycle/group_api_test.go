@@ -16,12 +16,12 @@ import (
 // A groupServer binds and evicts pods, keeps the status of PDBs, and counts what the scheduler has done.
 type groupServer struct {
 	*apiServer
-	tally groupcycle.Tally
+	tally *groupcycle.Tally
 }
 
 func newGroupServer(t *testing.T, w *groupcycle.World) *groupServer {
-	a := &groupServer{}
-	a.apiServer, a.tally.OneByOne = newAPIServer(t, a), w.OneByOne
+	a := &groupServer{tally: w.NewTally()}
+	a.apiServer = newAPIServer(t, a)
 	return a
 }
 
@@ -31,9 +31,7 @@ func objectsBesidesPods(w *groupcycle.World) (objects []runtime.Object) {
 		objects = append(objects, nodeOf(n))
 	}
 	objects = append(objects, podGroup(groupcycle.Job, groupcycle.Priority, w.MinCount))
-	for name, priority := range w.AtomicGroups {
-		objects = append(objects, atomicGroup(name, priority))
-	}
+	objects = append(objects, groupsOf(w.Groups)...)
 	for app, allowed := range w.Budgets {
 		objects = append(objects, pdbOf(allowed, app))
 	}
@@ -41,8 +39,7 @@ func objectsBesidesPods(w *groupcycle.World) (objects []runtime.Object) {
 }
 
 func pods(w *groupcycle.World) (objects []runtime.Object) {
-	for _, p := range slices.Concat(w.Running, w.Pending) {
-		p.NeverPreempts = w.NeverPreempts && p.Group == groupcycle.Job
+	for _, p := range slices.Concat(w.Running, w.Pending, w.Nominees) {
 		objects = append(objects, podOf(p))
 	}
 	return objects
@@ -51,7 +48,7 @@ func pods(w *groupcycle.World) (objects []runtime.Object) {
 func (a *groupServer) answer() groupcycle.Answer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.tally.Answer()
+	return a.tally.Answer(a.nominationOf)
 }
 
 // terminateVictims removes the next victims, and returns their number.
@@ -96,6 +93,9 @@ func (a *groupServer) evict(name string) error {
 // chargePDB counts a victim against its PDB at once, as Cluster.CommitGroup does.
 func (a *groupServer) chargePDB(victim *v1.Pod) error {
 	o, err := a.store.Get(pdbResource, groupcycle.Namespace, victim.Labels[groupcycle.AppLabel])
+	if apierrors.IsNotFound(err) {
+		o, err = a.store.Get(pdbResource, groupcycle.Namespace, groupcycle.AnyApp)
+	}
 	if apierrors.IsNotFound(err) {
 		return nil
 	} else if err != nil {

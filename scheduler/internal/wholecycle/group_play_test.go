@@ -66,7 +66,9 @@ func removeRaces(s *scheduler.Scheduler) {
 	s.NextEntity = func(logger klog.Logger) (framework.QueuedEntityInfo, error) {
 		time.Sleep(settle)
 		entity, err := next(logger)
-		time.Sleep(cyclePause)
+		if _, isSinglePod := entity.(*framework.QueuedPodInfo); !isSinglePod { // restTime has no room for the nominees' pauses
+			time.Sleep(cyclePause)
+		}
 		return entity, err
 	}
 }

@@ -8,8 +8,10 @@ import (
 	scheduling "k8s.io/api/scheduling/v1beta1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
+	"example.com/preemption"
 	"example.com/preemption/internal/testkit/groupcycle"
 )
 
@@ -32,10 +34,15 @@ func pdbOf(allowed int32, apps ...string) *policyv1.PodDisruptionBudget {
 	}
 }
 
-func atomicGroup(name string, priority int32) *scheduling.PodGroup {
-	group := podGroup(name, priority, 1)
-	group.Spec.DisruptionMode = &scheduling.DisruptionMode{All: &scheduling.AllDisruptionMode{}}
-	return group
+func groupsOf(groups groupcycle.Groups) (objects []runtime.Object) {
+	for name, g := range groups {
+		group := podGroup(name, g.Priority, 1)
+		if g.Atomic {
+			group.Spec.DisruptionMode = &scheduling.DisruptionMode{All: &scheduling.AllDisruptionMode{}}
+		}
+		objects = append(objects, group)
+	}
+	return objects
 }
 
 func podGroup(name string, priority int32, minCount int) *scheduling.PodGroup {
@@ -61,8 +68,14 @@ func podOf(p groupcycle.Pod) *v1.Pod {
 		},
 		Status: v1.PodStatus{Phase: v1.PodPending, NominatedNodeName: p.Nominated},
 	}
-	pod.Labels = map[string]string{groupcycle.AppLabel: p.App}
-	if p.Node != "" {
+	pod.Labels = p.Labels()
+	if p.Termination != preemption.NotTerminating {
+		pod.DeletionTimestamp = new(metav1.Now())
+	}
+	if p.Termination == preemption.TerminatingByPreemption {
+		pod.Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
+	}
+	if p.Node != "" && !p.Unstarted {
 		pod.Status.Phase, pod.Status.StartTime = v1.PodRunning, new(metav1.NewTime(groupcycle.Epoch.Add(-p.Age)))
 	}
 	if p.Group != "" {
@@ -126,6 +139,9 @@ func amounts(r groupcycle.Resources) v1.ResourceList {
 }
 
 func selectApps(names ...string) *metav1.LabelSelector {
+	if names[0] == groupcycle.AnyApp {
+		return &metav1.LabelSelector{}
+	}
 	return &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 		{Key: groupcycle.AppLabel, Operator: metav1.LabelSelectorOpIn, Values: names},
 	}}

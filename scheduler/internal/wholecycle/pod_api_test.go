@@ -25,9 +25,7 @@ type podServer struct {
 func newPodServer(t *testing.T, w *podcycle.World) *podServer {
 	a := &podServer{world: w}
 	a.apiServer = newAPIServer(t, a)
-	for name, priority := range w.AtomicGroups {
-		a.create(atomicGroup(name, priority))
-	}
+	a.create(groupsOf(w.Groups)...)
 	return a
 }
 
@@ -48,12 +46,6 @@ func (a *podServer) takeRequests() (boundTo string, evicted []string) {
 	boundTo, evicted = a.boundTo, a.evicted
 	a.boundTo, a.evicted = "", nil
 	return boundTo, evicted
-}
-
-func (a *podServer) nominationOf(name string) string {
-	pod, err := a.pod(name)
-	a.check(err)
-	return pod.Status.NominatedNodeName
 }
 
 // catchUp lets the scheduler's goroutines finish their work. It takes a moment, so that no two pods enter the queue at the
