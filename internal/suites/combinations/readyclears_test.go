@@ -10,7 +10,9 @@ import (
 // The pod web waits for its victim on node a. One member fits beside both of them, and the other one evicts on node b.
 // The first two rows are from a run of kube-scheduler 1.38.0-rc.0 on such a cluster.
 func TestAReadyMemberClearsNoNomination(t *testing.T) {
-	acceptsAll := func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status { return preemption.Status{} }
+	acceptsAll := func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+		return preemption.Status{}
+	}
 	oneOnEachNode := func(_ context.Context, view preemption.View, _ *preemption.Gang) ([]*preemption.Node, error) {
 		return view.Nodes(), nil
 	}
