@@ -1,7 +1,6 @@
 package simulate
 
 import (
-	"cmp"
 	"slices"
 
 	"example.com/preemption"
@@ -16,7 +15,7 @@ func (s *Simulation) isBasic(g *gang) bool { return basic.GroupsOf(s.ctx)[g.spec
 // placeSingly binds the members that fit, in the order of their arrival. So each gets the scores of [Hooks.Choose], and sees
 // what [Hooks.Bind] has given to those before it.
 func (s *Simulation) placeSingly(t *task) error {
-	slices.SortFunc(t.members, func(a, b *life) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.index, b.index)) })
+	s.sortMembers(t)
 	for {
 		before := len(t.members)
 		for _, l := range t.members {

@@ -1,0 +1,178 @@
+package simulate_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/simulate"
+)
+
+// The results in this file are model-labelled.
+
+// stuckWorld has the nodes n1, n2 and so on, of 4 CPUs each. The pods whose names are listed never finish terminating.
+func stuckWorld(t *testing.T, nodes int, pods []*preemption.Pod, stuck ...string) simulate.World {
+	state := preemption.ClusterState{Release: preemption.Release137, Pods: pods}
+	for i := range nodes {
+		name, room := fmt.Sprint("n", i+1), preemption.Resources{preemption.CPU: 4, preemption.PodCount: 9}
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"name": name}, Allocatable: room})
+	}
+	return simulate.World{Cluster: fixture.NewCluster(t, state), Condition: func(p *preemption.Pod) simulate.Condition {
+		if slices.Contains(stuck, p.Name) {
+			return simulate.Stuck
+		}
+		return 0
+	}}
+}
+
+func deleted(p *preemption.Pod) *preemption.Pod {
+	p.Termination = preemption.TerminatingOther
+	return p
+}
+
+func onlyOn(node string, p *preemption.Pod) *preemption.Pod {
+	p.NodeSelector = map[string]string{"name": node}
+	return p
+}
+
+// enter lets pods arrive at the start, as one gang or each by itself.
+func enter(w *simulate.World, asGang bool, pods ...*preemption.Pod) {
+	if !asGang {
+		w.Pending = append(w.Pending, pods...)
+		return
+	}
+	for _, p := range pods {
+		p.Group = "gang"
+	}
+	w.Gangs = append(w.Gangs, &preemption.Gang{Name: "gang", Priority: pods[0].Priority, Members: pods})
+}
+
+func mustRun(t *testing.T, w simulate.World) *simulate.Report {
+	t.Helper()
+	r, err := simulate.Run(t.Context(), w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// story lists the events of some kinds.
+func story(r *simulate.Report, kinds ...simulate.Kind) (lines []string) {
+	for i, text := range r.Descriptions() {
+		if e := &r.Events[i]; slices.Contains(kinds, e.Kind) {
+			lines = append(lines, fmt.Sprintf("%v %s %s", e.At, e.Pod.Name, text))
+		}
+	}
+	return lines
+}
+
+// report waits for old, which is stuck on n1. Then urgent claims n1, and no event wakes report.
+func TestADisplacedNomineeIsTriedAgain(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		onN2   *preemption.Pod
+		urgent time.Duration
+		want   []string
+		end    time.Duration
+	}{
+		{"it evicts elsewhere", sized("batch", "n2", 2, 4), time.Minute, []string{
+			"5m0s batch is evicted from n2 for report, with 30s to go", "5m30s report is placed on n2",
+		}, 330 * time.Second},
+		{"it is tried every five minutes", sized("batch", "n2", 2, 4), 11 * time.Minute, []string{
+			"15m0s batch is evicted from n2 for report, with 30s to go", "15m30s report is placed on n2",
+		}, 930 * time.Second},
+		{"it has no other node", sized("db", "n2", 1000, 4), time.Minute, []string{"5m0s report loses its claim on n1"}, 302 * time.Second},
+	} {
+		for _, asGang := range []bool{false, true} {
+			t.Run(fmt.Sprint(test.name, "/gang=", asGang), func(t *testing.T) {
+				w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), test.onN2}, "old")
+				enter(&w, asGang, sized("report", "", 10, 4))
+				w.Arrivals = []simulate.Arrival{{At: test.urgent, Pod: onlyOn("n1", sized("urgent", "", 100, 4))}}
+				r := mustRun(t, w)
+				if got := story(r, simulate.Evicted, simulate.Placed, simulate.Disclaims); !slices.Equal(got, test.want) {
+					t.Errorf("%q, want %q", got, test.want)
+				}
+				if r.End != simulate.Settled || r.At != test.end {
+					t.Errorf("%s, want it to settle after %v", r.Ending(), test.end)
+				}
+			})
+		}
+	}
+}
+
+// report needs n1 whole, and urgent takes half of it. The other half is free for small once report has left n1.
+func TestARetryFreesTheRoomOfANomination(t *testing.T) {
+	for name, onN2 := range map[string]*preemption.Pod{"it is cleared": sized("db", "n2", 1000, 4), "it moves": deleted(sized("older", "n2", 2, 4))} {
+		for _, asGang := range []bool{false, true} {
+			w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 1, 1)), onN2}, "old", "older")
+			enter(&w, asGang, sized("report", "", 10, 4))
+			w.Arrivals = []simulate.Arrival{{At: time.Second, Pod: sized("small", "", 0, 1)}, {At: time.Minute, Pod: sized("urgent", "", 100, 2)}}
+			want := []string{"1m0s urgent is placed on n1", "5m0s small is placed on n1"}
+			if got := story(mustRun(t, w), simulate.Placed); !slices.Equal(got, want) {
+				t.Errorf("%s, gang=%t: %q, want %q", name, asGang, got, want)
+			}
+		}
+	}
+}
+
+// A retry that changes nothing costs one decision, which no hook but Configure sees.
+func TestAnIdleRetryLeavesNoTrace(t *testing.T) {
+	for _, test := range []struct {
+		name      string
+		victim    *preemption.Pod
+		condition simulate.Condition
+		further   int
+	}{
+		{"its victim is stuck", sized("old", "n1", 1, 4), simulate.Stuck, 1},
+		{"a deleted pod is stuck", deleted(sized("old", "n1", 1, 4)), simulate.Stuck, 1},
+		{"its victim is a static pod", sized("old", "n1", 1, 4), simulate.Static, 1},
+		{"nothing has happened since it was refused", sized("old", "n1", 1000, 4), 0, 0},
+	} {
+		for _, asGang := range []bool{false, true} {
+			w := stuckWorld(t, 1, []*preemption.Pod{test.victim})
+			w.Condition = func(p *preemption.Pod) simulate.Condition {
+				return map[string]simulate.Condition{"old": test.condition}[p.Name]
+			}
+			enter(&w, asGang, sized("report", "", 10, 4))
+			w.Pending = append(w.Pending, sized("giant", "", 100, 5))
+			asked, decided := 0, 0
+			w.Hooks.Configure = func(*preemption.Evaluator, *preemption.Pod, time.Time) { asked++ }
+			w.Hooks.Decided = func(simulate.Decision) error {
+				decided++
+				return nil
+			}
+			if r := mustRun(t, w); r.End != simulate.Settled || r.At != 0 || decided != 2 || asked != decided+test.further {
+				t.Errorf("%s, gang=%t: %s, with %d cycles and %d decisions; want 0s, 2 and %d", test.name, asGang, r.Ending(), decided, asked, 2+test.further)
+			}
+		}
+	}
+}
+
+func TestAnErrorOfARetryEndsTheRun(t *testing.T) {
+	for _, asGang := range []bool{false, true} {
+		w := stuckWorld(t, 1, []*preemption.Pod{deleted(sized("old", "n1", 1, 4))}, "old")
+		enter(&w, asGang, sized("report", "", 10, 4))
+		asked := 0
+		w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, _ time.Time) {
+			asked++
+			if asked > 1 {
+				e.Filters = []preemption.Filter{brokenFilter{}}
+			}
+		}
+		if _, err := simulate.Run(t.Context(), w); !errors.Is(err, fixture.ErrHook) {
+			t.Errorf("gang=%t: the error is %v, want %v", asGang, err, fixture.ErrHook)
+		}
+	}
+}
+
+type brokenFilter struct{}
+
+func (brokenFilter) Name() string { return "Broken" }
+
+func (brokenFilter) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
+	return nil, fixture.ErrHook
+}
