@@ -54,7 +54,7 @@ func (s *Simulation) fitsSomewhere(e *preemption.Evaluator, p *preemption.Pod) (
 
 // preemptInShares carries out a plan as one [Preemption] for each member that gets a node.
 func (s *Simulation) preemptInShares(t *task, r *preemption.GangResult) error {
-	shares := basic.Split(s.cluster, r)
+	shares, cleared := basic.Split(s.cluster, r), clearedNodes(r)
 	judged := len(s.violations)
 	s.judge(s.victims(r.Delete), none, r.Violations) // all at once, because the scheduler saw them together
 	if err := s.cluster.CommitGroup(r); err != nil {
@@ -74,7 +74,7 @@ func (s *Simulation) preemptInShares(t *task, r *preemption.GangResult) error {
 		moves := l.node != "" && l.node != n.Name
 		s.move(l, phasePending, n.Name)
 		l.history.waitFor(share.Delete, share.Terminating)
-		s.note(Event{Kind: Preempts, Pod: l.pod, Node: n.Name, Pods: share.Delete, Violations: violations})
+		s.notePlanned(Event{Kind: Preempts, Pod: l.pod, Node: n.Name, Pods: share.Delete, Violations: violations}, cleared)
 		if err := s.carryOut(victims, at, share.ClearNominations, moves); err != nil {
 			return err
 		}

@@ -1,8 +1,10 @@
 package simulate
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,13 +55,16 @@ func (e *Event) text(as naming) string {
 	case Healthy:
 		return "is healthy"
 	case Waits:
-		if len(e.Pods) > 0 {
-			return fmt.Sprintf("waits for %s to go from %s", as.pods(e.Pods), e.Node)
+		if len(e.Pods) == 0 {
+			return "waits: " + e.Reason
 		}
-		return "waits: " + e.Reason
+		if slices.ContainsFunc(e.Pods, func(p *preemption.Pod) bool { return p.NodeName != "" && p.NodeName != e.Node }) {
+			return fmt.Sprintf("waits for %s to go", as.pods(e.Pods))
+		}
+		return fmt.Sprintf("waits for %s to go from %s", as.pods(e.Pods), e.Node)
 	case Preempts:
 		if len(e.Pods) == 0 {
-			return fmt.Sprintf("claims %s, where pods are terminating", e.Node)
+			return fmt.Sprintf("claims %s, %s", e.Node, cmp.Or(e.Reason, "where pods are terminating"))
 		}
 		return fmt.Sprintf("preempts %s for a place on %s, %s", as.pods(e.Pods), e.Node, plural(e.Violations, "budget violation"))
 	case Evicted:

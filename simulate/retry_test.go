@@ -19,7 +19,7 @@ func stuckWorld(t *testing.T, nodes int, pods []*preemption.Pod, stuck ...string
 	state := preemption.ClusterState{Release: preemption.Release137, Pods: pods}
 	for i := range nodes {
 		name, room := fmt.Sprint("n", i+1), preemption.Resources{preemption.CPU: 4, preemption.PodCount: 9}
-		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"name": name}, Allocatable: room})
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"name": name, "zone": "z"}, Allocatable: room})
 	}
 	return simulate.World{Cluster: fixture.NewCluster(t, state), Condition: func(p *preemption.Pod) simulate.Condition {
 		if slices.Contains(stuck, p.Name) {

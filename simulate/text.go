@@ -116,8 +116,7 @@ func (r *Report) writeReasons(ctx context.Context, b *strings.Builder, as naming
 	return nil
 }
 
-// writeTrees draws who caused what. Preemptions of nothing, which only wait for
-// pods on their way out, are left out.
+// writeTrees draws who caused what.
 func (r *Report) writeTrees(b *strings.Builder, as naming) {
 	children := make([][]int, len(r.Preemptions))
 	var roots []int
@@ -139,10 +138,13 @@ func (r *Report) writeTrees(b *strings.Builder, as naming) {
 			who = "gang " + as.of(p.Gang.Namespace, p.Gang.Name)
 		}
 		fmt.Fprintf(b, "%s%s at %v", strings.Repeat("  ", depth+1), who, p.At)
-		if len(p.Victims) > 0 {
+		switch {
+		case len(p.Victims) > 0:
 			fmt.Fprintf(b, " evicts %s", as.pods(p.Victims))
-		} else {
+		case len(p.Waiting) > 0:
 			fmt.Fprintf(b, " waits for %s", as.pods(p.Waiting))
+		default: // the share of a pod of a basic group whose node is free
+			fmt.Fprintf(b, " claims %s for %s", oneLine(p.Node), as.pod(p.By))
 		}
 		for _, borrowing := range p.Borrowings {
 			fmt.Fprintf(b, "; %s", borrowing)
