@@ -1,0 +1,67 @@
+package command
+
+import (
+	"strings"
+	"testing"
+)
+
+// The expected results in this file are model-labelled.
+
+// membersWithClaims are pending members of 2 CPUs with a claim each.
+func membersWithClaims(k claimKind, count int) string {
+	return strings.ReplaceAll(k.pods(count), "requests: {cpu: 1}", "requests: {cpu: 2}")
+}
+
+// The victims have different grace periods, so the group has a cycle in which it only waits for the slower one.
+func TestAWaitKeepsAGroupsPlan(t *testing.T) {
+	victims := func(quickCPU int) string {
+		return nodeAtNoon("a1", quickCPU+2) + withGrace(10, podOrBare("batch-0", "", "a1", 10, quickCPU, "")) +
+			withGrace(60, podOrBare("batch-1", "", "a1", 10, 2, ""))
+	}
+	stuck := nodeAtNoon("a1", 4) + podOrBare("batch-0", "", "a1", 10, 2, "") + dueAt("11:00:00", podOrBare("old-0", "", "a1", 10, 2, ""))
+	for _, k := range claimKinds {
+		t.Run(k.name, func(t *testing.T) {
+			for _, args := range []string{"simulate", "explain --all-pending"} {
+				one, two, warning := k.class+k.offer("a1", 1), k.class+k.offer("a1", 2), "compete for "+k.name
+				pair := gangWithMinimum(1) + membersWithClaims(k, 2)
+				runCases(t, []commandCase{
+					{"two members are ready", victims(4) + one + gangOfTwo + membersWithClaims(k, 3), "", args, ExitNo, warning},
+					{"one member is ready", victims(2) + one + pair, "", args, ExitNo, warning},
+					{"the other is never tried again", stuck + one + pair, "", args, ExitNo, warning},
+				})
+				runSilentCases(t, []commandCase{
+					{"enough for both", victims(2) + two + pair, "", args, ExitYes, "compete"},
+					{"enough for the one that is never tried again", stuck + two + pair, "", args, ExitNo, "compete"},
+				})
+			}
+		})
+	}
+}
+
+// report-0 waits for old-0, which is stuck on a1. The drain brings db-0, which claims that room.
+func TestADisplacedNomineeEvictsElsewhere(t *testing.T) {
+	const drain = "simulate --what-if 'node c1=drain'"
+	old := dueAt("11:00:00", podOrBare("old-0", "", "a1", 10, 4, ""))
+	rest := nodesAtNoon + nodeDoc("c1") + podDoc("web-0", "Deployment", "b1", 10, 4, "") + podDoc("db-0", "StatefulSet", "c1", 1000, 4, "") +
+		withStatus(podOrBare("report-0", "", "", 100, 4, ""), "nominatedNodeName: a1")
+	runCases(t, []commandCase{
+		{"a deleted pod", rest + old, "", drain, ExitNo, "down at once: [^\n]*Deployment default/web"},
+		{
+			"a victim of preemption forbids another one", rest + withStatus(old, disruptedBy("PreemptionByScheduler")), "", drain, ExitNo,
+			"settles after 30s: 1 preemption, 0 evictions",
+		},
+	})
+}
+
+// Three members are stuck on a failed node, and count towards the minimum. One replacement fits on b1.
+func TestAGangBelowItsMinimumNamesWhatItLacks(t *testing.T) {
+	const fail = "simulate --what-if 'node a1=fail'"
+	cluster := nodeAtNoon("a1", 12) + nodeDoc("b1")
+	for _, name := range []string{"train-0", "train-1", "train-2"} {
+		cluster += podDoc(name, "Deployment", "a1", 100, 4, inTrain)
+	}
+	runCases(t, []commandCase{
+		{"below", cluster + gangWithMinimum(3), "", fail, ExitNo, "default/train: [^\n]*below its minimum[^\n]*Insufficient cpu"},
+		{"beyond", cluster + gangWithMinimum(1), "", fail, ExitNo, "default/train: it waits for room beyond the gang's minimum"},
+	})
+}
