@@ -71,7 +71,7 @@ type SimulationEvent struct {
 	Pods          []Reference `json:"pods,omitempty"`
 	PDBViolations int         `json:"pdbViolations,omitempty"`
 	GraceSeconds  int64       `json:"graceSeconds,omitempty"`
-	// Reason says why it waits or gives up.
+	// Reason says why it waits or gives up, or why it claims a node that no victim leaves.
 	Reason string `json:"reason,omitempty"`
 	// Text says what happens to the pod as the time line does.
 	Text string `json:"text"`
@@ -92,7 +92,7 @@ type SimulatedPod struct {
 	State  string `json:"state"`
 	Node   string `json:"node,omitempty"`
 	Reason string `json:"reason,omitempty"`
-	// Cause says why it is pending. It has a Node too if it is bound there and cannot start.
+	// Cause says why it is pending, terminating or lost. A pending pod has a Node too if it is bound there and cannot start.
 	Cause string `json:"cause,omitempty"`
 	// Deleted says why it was deleted, other than by preemption.
 	Deleted string `json:"deleted,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/simulate"
 )
@@ -12,14 +13,15 @@ import (
 type ending struct {
 	*simulate.Report
 	pods     map[podKey]*simulate.PodReport
-	violated map[podKey][]string          // the PDBs that evicting a pod violated
-	placed   map[podKey]string            // the node that a pod was first bound to
-	gone     map[string][]*simulate.Event // by node
+	violated map[podKey][]string                 // the PDBs that evicting a pod violated
+	placed   map[podKey]string                   // the node that a pod was first bound to
+	gone     map[string][]*simulate.Event        // by node
+	removals map[*preemption.Pod]*simulate.Event // what evicts or deletes each life of a pod
 }
 
 func newEnding(r *simulate.Report) *ending {
 	e := &ending{Report: r, pods: map[podKey]*simulate.PodReport{}, violated: map[podKey][]string{}, gone: map[string][]*simulate.Event{}}
-	e.placed = map[podKey]string{}
+	e.placed, e.removals = map[podKey]string{}, map[*preemption.Pod]*simulate.Event{}
 	for i := range r.Pods {
 		e.pods[keyOf(r.Pods[i].Pod)] = &r.Pods[i]
 	}
@@ -30,6 +32,8 @@ func newEnding(r *simulate.Report) *ending {
 		switch event := &r.Events[i]; event.Kind {
 		case simulate.Gone:
 			e.gone[event.Node] = append(e.gone[event.Node], event)
+		case simulate.Evicted, simulate.Deleted:
+			e.removals[event.Pod] = event
 		case simulate.Placed:
 			e.placed[keyOf(event.Pod)] = cmp.Or(e.placed[keyOf(event.Pod)], event.Node)
 		}
@@ -40,6 +44,7 @@ func newEnding(r *simulate.Report) *ending {
 // conclude turns the report of one cycle into that of the pod's whole course.
 func (e *ending) conclude(x *item) {
 	r, end := &x.report.Explanation, e.pods[x.original]
+	r.Pod.Name = x.name
 	r.Victims, r.PDBViolations, r.LongestGracePeriodSeconds = append([]explanation.Victim{}, x.victims...), 0, 0
 	for _, v := range r.Victims {
 		violated := e.violated[podKey{v.Namespace, v.Name}]

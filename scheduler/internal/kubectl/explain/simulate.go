@@ -47,10 +47,11 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	}
 	noteStatuses(s, func(*preemption.Pod) bool { return true })
 	x := &Played{Simulation: simulation(s, r), Report: r, HasPods: len(s.Contents.Cluster.Pods) > 0, KnowsBudgets: knowsBudgets(s)}
+	end := newEnding(r)
 	for i := range x.Pods {
-		x.Pods[i].Cause = why[keyOf(r.Pods[i].Pod)]
+		x.Pods[i].Cause = end.cause(&r.Pods[i], why[keyOf(r.Pods[i].Pod)])
 	}
-	x.Consequences, x.LeftOut = consequences(s, plan, r, why), leftOut(s, m.LeftOut)
+	x.Consequences, x.LeftOut = consequences(s, plan, end, why), leftOut(s, m.LeftOut)
 	x.Degraded = m.Degraded(r)
 	if err := markWithoutManifest(ctx, s, r, &x.Consequences, x.Degraded); err != nil {
 		return nil, err
