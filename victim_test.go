@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
@@ -153,5 +154,24 @@ func TestBadGroupVictimIsAnErrorOfTheSelection(t *testing.T) {
 		if !errors.As(err, new(*preemption.StepError)) || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error is %v, want a StepError with %q", err, want)
 		}
+	}
+}
+
+func TestPodVictimRanksAsAGroupOnlyIfItNamesOne(t *testing.T) {
+	for group, want := range map[string]preemption.VictimKind{"": preemption.KindPod, "job": preemption.KindPodGroup} {
+		if got := preemption.Release137.PodVictim(&preemption.Pod{Group: group}, nil, nil).Kind; got != want {
+			t.Errorf("a pod of group %q ranks as %v, want %v", group, got, want)
+		}
+	}
+}
+
+// The pods have no UIDs, so their namespaces give the order. The last one has not started.
+func TestGroupVictimStartsWithItsEarliestPod(t *testing.T) {
+	a, b, c := &preemption.Pod{Namespace: "a"}, &preemption.Pod{Namespace: "b"}, &preemption.Pod{Namespace: "c"}
+	a.Start, b.Start, c.Start = time.Unix(2, 0), time.Unix(1, 0), time.Unix(3, 0)
+	d := &preemption.Pod{Namespace: "d"}
+	v := preemption.NewGroupVictim("job", []*preemption.Pod{c, d, a, b}, make([]*preemption.Node, 4))
+	if !slices.Equal(v.Pods, []*preemption.Pod{a, b, c, d}) || !v.Start().Equal(b.Start) {
+		t.Errorf("the pods %v start at %v, want a to d and %v", v.Pods, v.Start(), b.Start)
 	}
 }

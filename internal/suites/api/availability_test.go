@@ -21,3 +21,8 @@ func TestParseAmount(t *testing.T) {
 		}
 	}
 }
+
+func TestMoreThanAHundredPercentIsAnError(t *testing.T) {
+	_, err := preemption.Availability{MinAvailable: &preemption.Amount{Value: 101, Percent: true}}.DisruptionsAllowed()
+	wantErrorWith(t, err, "minAvailable 101% is more than 100%")
+}

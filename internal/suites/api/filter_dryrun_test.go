@@ -116,3 +116,15 @@ func TestAMissingMemberOfAGroupIsAnError(t *testing.T) {
 		}
 	}
 }
+
+// Reading a large job for each of its nodes would take quadratic time. This one lists a pod many times, and the dry run lacks it.
+func TestOnlyALargeGroupThatCannotBeSelectedIsNotValidated(t *testing.T) {
+	n, pending, member := &preemption.Node{Name: "a"}, &preemption.Pod{Name: "pending"}, &preemption.Pod{Name: "member"}
+	for members, validated := range map[int]bool{100: true, 101: false} {
+		job := preemption.NewGroupVictim("job", slices.Repeat([]*preemption.Pod{member}, members), slices.Repeat([]*preemption.Node{n}, members))
+		c := preemption.NodeCase{Preemptor: pending, Node: n, Victims: []*preemption.Victim{job}, DryRun: atMostPods(1).DryRun(pending, n, nil)}
+		if _, err := preemption.SelectVictimsOnNode(c); (err != nil) != validated {
+			t.Errorf("a group of %d gives the error %v, want one: %t", members, err, validated)
+		}
+	}
+}

@@ -65,6 +65,8 @@ func TestWords(t *testing.T) {
 		{(&preemption.Victim{Kind: preemption.KindPodGroup, Group: "g", Pods: []*preemption.Pod{{Namespace: "ns", Name: "a"}}}).String(), "PodGroup ns/g"},
 		{(&preemption.StepError{Step: "begin", Node: "n", Err: fixture.ErrHook}).Error(), "preemption: node n: begin: hook failed"},
 		{(&preemption.StepError{Step: "add pod", Node: "n", Pod: "ns/a", Err: fixture.ErrHook}).Error(), "preemption: node n: add pod ns/a: hook failed"},
+		{(&preemption.StepError{Step: "begin", Err: fixture.ErrHook}).Error(), "preemption: begin: hook failed"},
+		{(&preemption.Selector{MatchLabels: map[string]string{"": "a"}}).Validate().Error(), "matchLabels: empty key"},
 		{(&preemption.FilterError{Filter: "F", Err: fixture.ErrHook}).Error(), "filter F: hook failed"},
 	}
 	for _, test := range tests {
@@ -83,7 +85,7 @@ func TestLabelSyntax(t *testing.T) {
 		"a": true, "z": true, "A": true, "Z": true, "0": true, "9": true, "A.b_c-7": true, long: true, "example.com/a": true, "a-b.c/" + long: true, domain + "/a": true,
 		"": false, "-a": false, "a-": false, ".a": false, "a b": false, long + "x": false, "a/": false, "/a": false, "a/b/c": false,
 		"A.com/a": false, "a..b/c": false, ".a/b": false, "a./b": false, "-a/b": false, "a-/b": false, "a-.b/c": false, "a.-b/c": false,
-		"a_b/c": false, domain + "y/a": false,
+		"a_b/c": false, domain + "y/a": false, "Z.com/a": false, "k8s.io/a": true, "a--b/c": true,
 	} {
 		if err := (&preemption.Selector{MatchLabels: map[string]string{key: ""}}).Validate(); (err == nil) != valid {
 			t.Errorf("key %q: %v, want valid: %t", key, err, valid)

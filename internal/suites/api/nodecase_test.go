@@ -133,6 +133,8 @@ func TestFaultyCaseIsAnErrorThatNamesTheFault(t *testing.T) {
 		"NodeCase.Node is nil":                func(c *preemption.NodeCase) { c.Node = nil },
 		"NodeCase.Nominated[0] is nil":        func(c *preemption.NodeCase) { c.Nominated[0] = nil },
 		"NodeCase.Budgets[1] is nil":          func(c *preemption.NodeCase) { c.Budgets[1] = nil },
+		"NodeCase.Budgets[0] is nil":          func(c *preemption.NodeCase) { c.Budgets[0] = nil },
+		"AnyPriority without Eligible":        func(c *preemption.NodeCase) { c.AnyPriority = true },
 		"NodeCase.Victims[1] is nil":          func(c *preemption.NodeCase) { c.Victims[1] = nil },
 		"NodeCase.Victims[0].Pods[1] is nil":  func(c *preemption.NodeCase) { c.Victims[0].Pods[1] = nil },
 		"NodeCase.Victims[0].Nodes[1] is nil": func(c *preemption.NodeCase) { c.Victims[0].Nodes[1] = nil },

@@ -89,6 +89,26 @@ func TestTraceIsInNodeOrder(t *testing.T) {
 	}
 }
 
+// With respected PDBs nobody is classified, and protected victims are told only if there are some. A failed fit test is no step.
+func TestTraceIsToldNothingThatDidNotHappen(t *testing.T) {
+	n := newFullNode()
+	n.add(0, 0, holdings{1})
+	n.need, n.BudgetPolicy, n.failAt = holdings{1}, preemption.BudgetsRespected, 4 // a removal, a fit test, an addition, a fit test
+	n.Trace = &preemption.Trace{
+		Classified: func(*preemption.Node, []preemption.Violation) { t.Error("Classified is called") },
+		Protected:  func(*preemption.Node, []preemption.Violation) { t.Error("Protected is called") },
+		Reprieved:  func(*preemption.Node, preemption.Step) { t.Error("Reprieved is called") },
+	}
+	_, err := n.try(false, fixture.ErrHook)
+	wantErrorWith(t, err, "test fit: hook failed")
+
+	n.budget(0, 0)
+	n.Trace = &preemption.Trace{}
+	if got := n.run(t, false).Protected; len(got) != 1 {
+		t.Errorf("with an empty trace %v are protected, want the pod", got)
+	}
+}
+
 // Without a trace the details of a refusal are not worked out.
 func TestNoTraceAsksForNoDetails(t *testing.T) {
 	asked := 0
