@@ -211,3 +211,21 @@ func TestFiltersAreToldInOrder(t *testing.T) {
 		t.Errorf("told of %s, want %s", got, want)
 	}
 }
+
+// A scheduler may change a nominee in place. A commit that clears or renews its nomination has to forget what was counted.
+func TestCommitCountsANomineeAnewThatWasChangedInPlace(t *testing.T) {
+	for _, to := range []string{"n", "gone"} {
+		for nomination, used := range map[preemption.Nomination]int64{preemption.ClearNomination: 1, preemption.SetNomination: 5} {
+			n := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 9, preemption.PodCount: 9}}
+			running := &preemption.Pod{Name: "running", Queue: "team", NodeName: "n", Requests: preemption.Resources{preemption.CPU: 1}}
+			nominee := &preemption.Pod{Name: "nominee", Queue: "team", NominatedNode: to, Requests: preemption.Resources{preemption.CPU: 2}}
+			team := &preemption.Queue{Name: "team", Limit: n.Allocatable}
+			c := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{n}, Pods: []*preemption.Pod{running, nominee}, Queues: []*preemption.Queue{team}})
+			nominee.Requests[preemption.CPU] = 4
+			err := c.Commit(&preemption.Result{Preemptor: nominee, Node: n, Nomination: nomination})
+			if err = errors.Join(err, preemption.CheckEngine(c)); err != nil || c.QueueUse("team")[preemption.CPU] != used {
+				t.Errorf("%v from %s: the queue uses %v, want %d CPUs; error %v", nomination, to, c.QueueUse("team"), used, err)
+			}
+		}
+	}
+}

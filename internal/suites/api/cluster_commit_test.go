@@ -83,6 +83,8 @@ func TestCommitOfStalePieces(t *testing.T) {
 		{"the pod is gone", preemption.Result{ClearNominations: pods(another(nominated)), Node: there}, "node there: clear the nomination of /nominated"},
 		{"it is not nominated to the node", preemption.Result{ClearNominations: pods(nominated), Node: here}, "node here: clear the nomination of /nominated"},
 		{"it is not nominated to the node", preemption.Result{ClearNominations: pods(pending), Node: here}, "node here: clear the nomination of /pending"},
+		{"it is not nominated to the node", preemption.Result{Preemptor: pending, ClearNominations: pods(nominated), Node: here}, "of /nominated"},
+		{"it is not on the node", preemption.Result{Victims: victim(pending, here), ClearNominations: pods(nominated), Node: here}, "evict /pending"},
 	} {
 		err := c.Commit(&test.r)
 		if !errors.Is(err, preemption.ErrStale) || !strings.HasSuffix(err.Error(), test.what) || !strings.Contains(err.Error(), test.where) {
@@ -171,6 +173,7 @@ func TestCommitOfPieces(t *testing.T) {
 		{Nomination: preemption.SetNomination, Node: node},
 		{Nomination: preemption.SetNomination, Preemptor: pending},
 		{Nomination: preemption.ClearNomination},
+		{Nomination: preemption.SetNomination, Preemptor: &preemption.Pod{}, Node: node},
 	} {
 		if err := c.Commit(r); err == nil || errors.Is(err, preemption.ErrStale) {
 			t.Errorf("%+v: %v", r, err)

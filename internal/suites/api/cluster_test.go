@@ -179,6 +179,21 @@ func TestSelectorsThatChange(t *testing.T) {
 	}
 }
 
+// Both PDBs select one label, and the one that stays has to cover a pod that comes later.
+func TestRemovingAPDBLeavesItsTwin(t *testing.T) {
+	s := replicas(1)
+	web := s.Pods[0]
+	selector := &preemption.Selector{MatchLabels: web.Labels}
+	s.Pods, s.DisruptionBudgets = nil, []*preemption.PodDisruptionBudget{{Name: "old", Selector: selector}, {Name: "new", Selector: selector}}
+	c := fixture.NewCluster(t, s)
+	if err := errors.Join(c.RemoveBudget("", "old"), c.AddPod(web)); err != nil {
+		t.Fatal(err)
+	}
+	if r := mustPreempt(t, new(preemption.Evaluator), c, oneCPU("urgent", 9)); r.Violations != 1 {
+		t.Errorf("%d violations, want one", r.Violations)
+	}
+}
+
 // No bound pod can be nominated to a node, whichever place it has.
 func TestNominateBoundPods(t *testing.T) {
 	state := preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}}

@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/simulate"
+	"github.com/google/go-cmp/cmp"
 )
 
 // raisedJob has a group of priority 100 whose pod has priority 0, and a plain pod of priority 50.
@@ -77,5 +78,54 @@ func TestGangIsNotEvictedByALowerPriority(t *testing.T) {
 		s.Pods = slices.Repeat(list(running), preemptions)
 		w.Cluster, w.Gangs = cluster(t, s), list(gang("job", 100, pods(2, "job", "", "", 0, gpus(8))...))
 		want(t, "preemptions", len(settle(t, w).Preemptions), preemptions)
+	}
+}
+
+func TestCommitGroupRaisesOnlyThePriorityOfAGroup(t *testing.T) {
+	job := func(priority int32) []*preemption.PodGroup {
+		return list(&preemption.PodGroup{Namespace: "ns", Name: "job", DisruptionMode: preemption.DisruptAll, Parent: "all", Priority: priority})
+	}
+	for _, row := range []struct {
+		name                     string
+		before, after            []*preemption.PodGroup
+		ofGang, ofMember         int32
+		plain, refused, nameless bool
+	}{
+		{name: "a lower group", before: job(10), ofGang: 100, after: job(100)},
+		{name: "a higher group", before: job(200), ofGang: 100, after: job(200)},
+		{name: "a group without a priority", before: job(0), ofGang: -5, ofMember: -10, after: job(-5)},
+		{name: "its member does not need one", before: job(0), ofGang: -5, ofMember: -5, after: job(0)},
+		{name: "a missing group", ofGang: 100, after: list(&preemption.PodGroup{Namespace: "ns", Name: "job", Priority: 100})},
+		{name: "its member does not need it", ofGang: 100, ofMember: 100},
+		{name: "its member names none", ofGang: 100, nameless: true},
+		{name: "without custom groups", before: job(10), ofGang: 100, plain: true, after: job(10)},
+		{name: "a refused gang", before: job(10), ofGang: 100, refused: true, after: job(10)},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			c := cluster(t, state{CustomGroups: !row.plain, Nodes: machines("a"), PodGroups: row.before})
+			g := gang("job", row.ofGang, pod("member", "", "", row.ofMember, gpus(8)))
+			if row.refused {
+				g.Members[0].Requests = gpus(9)
+			}
+			if row.nameless {
+				g.Members[0].Group = ""
+			}
+			commitGang(t, c, askGang(t, byDefault, c, g, nil))
+			if got := c.State().PodGroups; !slices.EqualFunc(got, row.after, func(a, b *preemption.PodGroup) bool { return *a == *b }) {
+				t.Errorf("the groups differ (-want +got):\n%s", cmp.Diff(row.after, got))
+			}
+		})
+	}
+}
+
+// The nominee's own priority is below the member's, so only its group lets it keep the node.
+func TestPlacerSeesTheGroupPriorityOfANominee(t *testing.T) {
+	for groupPriority, placed := range map[int32]bool{0: true, 100: false} {
+		s := raisedJob(preemption.DisruptAll, groupPriority, 0)
+		s.CustomGroups, s.Pods[0].NodeName, s.Pods[0].NominatedNode = true, "", "a1"
+		nodes, err := preemption.FirstNode(preemption.DefaultFilters()...)(t.Context(), cluster(t, s), gang("new", 50, pod("new", "", "", 50, gpus(8))))
+		if err != nil || (nodes[0] != nil) != placed {
+			t.Errorf("beside a group of priority %d the nodes are %v and the error is %v", groupPriority, nodes, err)
+		}
 	}
 }

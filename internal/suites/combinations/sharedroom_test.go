@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 	"example.com/preemption/relocate"
 )
 
@@ -80,6 +81,20 @@ func TestWhenAPreemptorClearsALowerNomination(t *testing.T) {
 	}
 }
 
+// forWeb applies a failing filter to the pod web alone.
+type forWeb struct{ failing }
+
+func (f forWeb) Prepare(p *preemption.Pod, _ preemption.View) (preemption.Prepared, error) {
+	if p.Name != "web" {
+		return nil, nil
+	}
+	return f.failing, fixture.FailIf(f.step == "prepare")
+}
+
+func failingForWeb(step string) []preemption.Filter {
+	return append(preemption.DefaultFilters(), forWeb{failing{"a1", step}})
+}
+
 // Api and the lower web both wait for 2 of a node's 8 GPUs. Each row has something else that may keep them apart.
 func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 	repelling := func(app string) *preemption.Constraints {
@@ -99,6 +114,7 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 		name         string
 		ofAPI, ofWeb *preemption.Constraints
 		filters      []preemption.Filter
+		nominees     []*preemption.Pod
 		isStuck      bool // the terminating pod of 6 GPUs
 		cleared      string
 	}{
@@ -107,6 +123,10 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 		{name: "both repel a terminating pod", ofAPI: repelling("small"), ofWeb: repelling("small")},
 		{name: "a custom filter allows one pod", filters: atMost(1), cleared: "web"},
 		{name: "a custom filter allows two", filters: atMost(2)},
+		{name: "web repels api, but its filter cannot be prepared", ofWeb: repelling("api"), filters: failingForWeb("prepare")},
+		{name: "or cannot begin", ofWeb: repelling("api"), filters: failingForWeb("begin")},
+		{name: "or cannot remove a pod", ofWeb: repelling("api"), filters: failingForWeb("remove")},
+		{name: "or fails in the fit test", ofWeb: repelling("api"), filters: failingForWeb("fits"), nominees: list(nominee("db", "", "a1", 20, nil))},
 		{name: "a pod is stuck", isStuck: true, cleared: "web"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -116,7 +136,7 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 			if row.isStuck {
 				deleted(-time.Hour, large)
 			}
-			s := state{Nodes: machines("a1"), Pods: list(api, web, small, large), CustomGroups: true}
+			s := state{Nodes: machines("a1"), Pods: append(list(api, web, small, large), row.nominees...), CustomGroups: true}
 			for _, p := range s.Pods {
 				p.Labels = map[string]string{"app": p.Name}
 			}
@@ -211,4 +231,33 @@ func TestANomineeStillMovesToABetterNode(t *testing.T) {
 	c = waiting()
 	want(t, "RemovePod", c.RemovePod("ns", "a"), nil)
 	want(t, "the outcome beside a free node", askAndCommit(t, c, job).Outcome, preemption.OutcomeFits)
+}
+
+// Api of priority 9 wants 2 of a node's 8 GPUs.
+func TestWhichNomineesAPodAmongTenantsClears(t *testing.T) {
+	old := func(left time.Duration, size int64) *preemption.Pod {
+		return deleted(left, pod("old", "", "a1", 1, gpus(size)))
+	}
+	waiter := func(name string, priority int32, size int64) *preemption.Pod {
+		return nominee(name, "", "a1", priority, gpus(size))
+	}
+	picky := waiter("picky", 5, 1)
+	picky.NodeSelector = map[string]string{"rack": "b"}
+	for _, row := range []struct {
+		name    string
+		pods    []*preemption.Pod
+		cleared string
+	}{
+		{"an eviction clears even one that needs no GPU", list(pod("batch", "", "a1", 1, gpus(8)), waiter("web", 5, 0)), "web"},
+		{"a wait leaves the room to the more important", list(old(time.Minute, 8), waiter("minor", 4, 4), waiter("major", 5, 4)), "minor"},
+		{"a wait clears one that lacks room anyway", list(old(time.Minute, 2), pod("db", "", "a1", 20, gpus(6)), waiter("web", 5, 4)), "web"},
+		{"a wait is not to blame for a node selector", list(old(time.Minute, 8), picky), ""},
+		{"a fit counts every terminating pod as gone", list(old(-time.Hour, 4), waiter("web", 5, 4)), ""},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			c, api := cluster(t, state{Nodes: machines("a1"), Queues: list(queue("team", nil)), Pods: row.pods}), pod("api", "", "", 9, gpus(2))
+			want(t, "by a pod", strings.Join(names(askPod(t, sparingStuck, c, api).ClearNominations), " "), row.cleared)
+			want(t, "by a gang", strings.Join(names(askGang(t, sparingStuck, c, gang("api", 9, api), nil).ClearNominations), " "), row.cleared)
+		})
+	}
 }

@@ -7,6 +7,10 @@ import (
 )
 
 func TestWhatIsWorthDelaying(t *testing.T) {
+	inGroupOf137 := func(x *rollout, ofPod, ofGroup int32) {
+		x.Release, x.batch.Priority, x.batch.Group = preemption.Release137, ofPod, "job"
+		x.PodGroups = []*preemption.PodGroup{{Namespace: "shop", Name: "job", Priority: ofGroup}}
+	}
 	for _, tt := range []struct {
 		name   string
 		change func(x *rollout)
@@ -20,6 +24,8 @@ func TestWhatIsWorthDelaying(t *testing.T) {
 			x.batch.Priority, x.batch.Group, x.CustomGroups = -1, "job", true
 			x.PodGroups = []*preemption.PodGroup{{Namespace: "shop", Name: "job", Priority: 10}}
 		}, true},
+		{"a placeholder that 1.37 raises to zero", func(x *rollout) { inGroupOf137(x, -1, 0) }, true},
+		{"a pod of priority zero that 1.37 lowers", func(x *rollout) { inGroupOf137(x, 0, -1) }, true},
 		{"a pinned preemptor", func(x *rollout) { x.pending.Owner.Kind = "DaemonSet" }, false},
 		{"one that only selects a zone", func(x *rollout) { x.pending.NodeSelector = firstZone }, true},
 		{"a critical one", func(x *rollout) { x.pending.Priority = 2_000_000_000 }, false},
@@ -47,6 +53,9 @@ func TestWhatIsWorthDelaying(t *testing.T) {
 func TestAResizeAndAWaitForSiblingsAreNotDelayed(t *testing.T) {
 	x := newBurst()
 	resize := must(x.Preempt(t.Context(), x.cluster(), x.pending))
+	refusal := *resize
+	refusal.Outcome = preemption.OutcomeUnhelpful // as by a caller that overrules the decision
+	same(t, refusal.WorthDelaying(), false)
 	resize.Preemptor = web("growing", "n2") // as in the example of a resize
 	same(t, resize.WorthDelaying(), false)
 	x.freeButAhead()

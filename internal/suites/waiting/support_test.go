@@ -83,6 +83,24 @@ func gating(app string) []preemption.Filter {
 	return append(preemption.DefaultFilters(), preemption.All(gates{app}))
 }
 
+// faltering is a filter that refuses nothing. For one pod it fails from some call on, of which Prepare is the first.
+type faltering struct {
+	preemption.Filter
+	pod  *preemption.Pod
+	call int
+}
+
+func (f faltering) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
+	if p != f.pod {
+		return nil, nil
+	}
+	return fixture.Faltering{Filter: f.Filter, Calls: new(int), Fails: f.call}.Prepare(p, view)
+}
+
+func failingFor(p *preemption.Pod, call int) []preemption.Filter {
+	return append(preemption.DefaultFilters(), faltering{preemption.NodeResources(), p, call})
+}
+
 func selecting(app string) *preemption.Selector {
 	return &preemption.Selector{MatchLabels: map[string]string{"app": app}}
 }
