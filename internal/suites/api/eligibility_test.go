@@ -125,3 +125,20 @@ func TestEligibleIfAllSkipsNil(t *testing.T) {
 		t.Error("the rule after nil is not asked")
 	}
 }
+
+func TestNegativeLimitOfAnOwnerIsNone(t *testing.T) {
+	victims := []*preemption.Victim{preemption.NewPodVictim(&preemption.Pod{Owner: preemption.Owner{Kind: "Job", Name: "j"}}, nil)}
+	for limit, want := range map[int]bool{-1: true, 0: false, 1: true} {
+		accept := preemption.VictimsPerOwner(func(string, preemption.Owner) int { return limit })
+		if got := accept(nil, nil, victims); got.Fits() != want {
+			t.Errorf("a limit of %d gives %v, want a fit: %t", limit, got, want)
+		}
+	}
+}
+
+// A simulation's clock may begin at the zero time.
+func TestMinRunTimeDoesNotSpareAPodThatHasNotStarted(t *testing.T) {
+	if !preemption.MinRunTime(time.Time{}.Add(time.Second), time.Minute)(nil, preemption.NewPodVictim(&preemption.Pod{}, nil), nil) {
+		t.Error("the pod is spared")
+	}
+}

@@ -266,6 +266,12 @@ func damagedService() (preemption.ClusterState, preemption.Evaluator) {
 	}, preemption.Evaluator{RecentVictims: []*preemption.Pod{{Name: "web-1", Owner: web}}}
 }
 
+func TestLatestStartGivesWayUnderAnyName(t *testing.T) {
+	state, e := damagedService()
+	e.Orders = []preemption.Order{{Name: "the youngest", Compare: preemption.LatestStart.Compare}}
+	wantVictims(t, e, state, 1000, "batch")
+}
+
 func TestExtenderIsCalledOnce(t *testing.T) {
 	state, e := damagedService()
 	calls := 0

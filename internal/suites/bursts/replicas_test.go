@@ -3,9 +3,11 @@ package bursts
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
@@ -228,4 +230,86 @@ func TestRealViolationDoesNotReplaceAnImaginedOne(t *testing.T) {
 	cart.Labels = checkout.Labels
 	cart.Requests[preemption.CPU], checkout.Requests[preemption.CPU] = 200, 1000
 	wantVictims(t, preemption.Evaluator{SpareLastReplicas: true}, state, 600, "checkout")
+}
+
+// Clearing node-1 would end the job, and with it both replicas of web. That outage is as bad as the one of checkout.
+func TestAnOutageDoesNotReplaceOneOfItsPriority(t *testing.T) {
+	state := fullNodes("api-0 critical", "web-1, api-1", "web-2, db critical", "api-2, checkout")
+	state.PodGroups = []*preemption.PodGroup{{Name: "job", DisruptionMode: preemption.DisruptAll}}
+	state.Pods[2].Group, state.Pods[3].Group = "job", "job"
+	wantVictims(t, preemption.Evaluator{SpareLastReplicas: true}, state, 1200, "api-2", "checkout")
+}
+
+// Compare puts checkout first among the victims, but the outage of db is the worst. Only that one can be avoided.
+func TestTheWorstOutageIsAvoided(t *testing.T) {
+	state := fullNodes("web-0 critical", "web-1 high, cache", "db high, checkout")
+	e := preemption.Evaluator{SpareLastReplicas: true, Compare: func(a, b *preemption.Victim) int { return preemption.CompareImportance(b, a) }}
+	wantVictims(t, e, state, 1200, "cache", "web-1")
+}
+
+// The rule asks about copies of the stuck pod, which the cluster does not know.
+func TestLastReplicaIsSparedBesideAStuckPod(t *testing.T) {
+	state := shop()
+	state.Queues, state.Pods[2].Termination, state.Pods[2].TerminatesAt = []*preemption.Queue{{Name: "team"}}, preemption.TerminatingOther, time.Unix(1, 0)
+	wantVictims(t, advisedWith(nil), state, 1000, "search-2")
+}
+
+// The decision for checkout's node is made again. Each row says what the examination then reports of node-0.
+func TestWhyANodeIsNoCandidateOfTheSecondDecision(t *testing.T) {
+	veto := func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) (s preemption.Status) {
+		if victims[0].Pods[0].Name == "api-1" {
+			s = preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"a veto"}}
+		}
+		return s
+	}
+	for _, row := range []struct {
+		name, node, want string
+		e                preemption.Evaluator
+	}{
+		{name: "a last replica", node: "cart", want: "too few spare replicas"},
+		{name: "a spare replica", node: "api-1", want: "Insufficient cpu"},
+		{name: "it never was one", node: "cart, db critical, mail critical", want: "Insufficient cpu"},
+		{name: "Accept refuses the substitute", node: "api-1, cart", want: "a veto", e: preemption.Evaluator{Accept: veto}},
+		{name: "a PDB protects it", node: "db-1, cart", want: preemption.ReasonProtectedBy, e: preemption.Evaluator{Budgets: preemption.BudgetsRespected}},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			state := fullNodes(row.node, "api-0 critical, db-0 critical", "api-2", "checkout")
+			protect(&state, "db", 0)
+			state.Pods[len(state.Pods)-1].Owner, row.e.SpareLastReplicas = preemption.Owner{}, true
+			x, err := row.e.Examine(t.Context(), fixture.NewCluster(t, state), urgent(0, 600))
+			check(t, err)
+			if x.DecidedBy != "sparing pod /checkout, which has no owner to replace it" || !strings.Contains(x.Nodes[0].Status.Message(), row.want) {
+				t.Errorf("the node's status is %v, want %q:\n%s", x.Nodes[0].Status, row.want, x.Explain())
+			}
+		})
+	}
+}
+
+// The second decision has a sample of its own. In the first cluster it goes past cart. In the second it ends on node-0,
+// whose PDB is no longer charged for cart, and so says nothing of checkout.
+func TestSecondDecisionReportsItsOwnSample(t *testing.T) {
+	longer, shorter := fullNodes("checkout", "cart", "web-1", "web-2"), fullNodes("cart, web-1", "checkout", "web-0 critical")
+	protect(&shorter, "web", 1)
+	shorter.Pods[0].Labels, shorter.Pods[0].Requests[preemption.CPU], shorter.Pods[1].Requests[preemption.CPU] = shorter.Pods[1].Labels, 200, 1000
+	for state, want := range map[*preemption.ClusterState]string{&longer: "true No preemption victims", &shorter: "false Insufficient cpu"} {
+		e := preemption.Evaluator{SpareLastReplicas: true, Sampling: &preemption.Sampling{Min: 1}}
+		x, err := e.Examine(t.Context(), fixture.NewCluster(t, *state), urgent(0, 600))
+		check(t, err)
+		if got := fmt.Sprint(x.Nodes[1].Examined, " ", x.Nodes[1].Status.Message()); x.Delete[0].Owner.Name != "web" || !strings.HasPrefix(got, want) {
+			t.Errorf("%v are evicted, and node-1 has %q; want web and %q", x.Delete, got, want)
+		}
+	}
+}
+
+// Checkout is a borrower. Sparing it costs a pod of the preemptor's own queue, which tenants rank first.
+func TestContrastAmongTenantsGoesByTheirOrders(t *testing.T) {
+	state := shop()
+	state.Queues, state.Pods[3].Queue = []*preemption.Queue{{Name: "ads", Guarantee: preemption.Resources{preemption.CPU: 9000}}, {Name: "lab"}}, "lab"
+	p := urgent(0, 1000)
+	p.Queue, state.Pods[0].Queue, state.Pods[1].Queue, state.Pods[2].Queue = "ads", "ads", "ads", "ads"
+	r, err := (&preemption.Evaluator{SpareLastReplicas: true, Contrast: true}).Preempt(t.Context(), fixture.NewCluster(t, state), p)
+	check(t, err)
+	if !strings.HasSuffix(r.Contrast.String(), "; that is better by: no victim in its own queue") {
+		t.Errorf("%v are evicted, and %v", r.Delete, r.Contrast)
+	}
 }

@@ -48,6 +48,7 @@ func TestWhoGoesInAMixedCluster(t *testing.T) {
 		{"the only ready pod is no substitute", "api-1 unready | api-2 | checkout", "api-1"},
 		{"a service that is starting stays", "web-1 | web-2 | api-1 unready", "web-2"},
 		{"one of its two pods is spare", "api-1 unready | api-2 unready | checkout", "api-2"},
+		{"or the other, if only that makes room", "api-1 unready | api-2 unready, db critical | checkout", "api-1"},
 
 		{"no more real pods for a placeholder", "web-1, web-2 | web-3, placeholder negative", "web-3 placeholder"},
 		{"but as many", "web-1, spare-1 negative | spare-2 critical | web-3, placeholder negative", "web-1 spare-1"},

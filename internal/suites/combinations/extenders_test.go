@@ -121,3 +121,15 @@ func TestExtenderCannotSplitAnAtomicGroup(t *testing.T) {
 		wantDecision(t, "nothing that runs", preemption.Evaluator{Extenders: adding(false, replica)}, s, "[ns/batch] 0 true")
 	}
 }
+
+func TestRefusalByAnExtenderIsNotCutShort(t *testing.T) {
+	s, _, _ := besideADatabase(nil)
+	keepNone := func(context.Context, *preemption.Pod, []*preemption.Candidate) ([]*preemption.Candidate, error) {
+		return nil, nil
+	}
+	e := preemption.Evaluator{Victims: preemption.VictimsBest, Extenders: list(preemption.Extender{Process: keepNone})}
+	r, err := e.Preempt(t.Context(), cluster(t, s), pod("train", "", "", 100, gpus(4)))
+	if err != nil || r.CutShort || r.Reason != preemption.ReasonNoCandidate {
+		t.Errorf("the result is %+v and the error %v, want the extenders' refusal", r, err)
+	}
+}

@@ -128,3 +128,17 @@ func TestFailureOnANodeThatAnotherFilterRefusesCostsOnlyThatNode(t *testing.T) {
 		}
 	})
 }
+
+// One member fits and is enough, so the plan has two cycles. Whichever call of the filter fails, there is no plan.
+func TestFailureWhileAGangsMinimumIsPlacedFirst(t *testing.T) {
+	c, job := cluster(t, state{Nodes: machines("a1"), Pods: list(pod("low", "", "a1", 0, gpus(4)))}), gang("job", 9, pods(2, "job", "", "", 9, gpus(4))...)
+	job.MinCount = 1
+	ask := func(f fixture.Faltering) (string, error) {
+		r, err := (&preemption.Evaluator{Filters: list[preemption.Filter](f)}).PreemptGroup(t.Context(), c, job, nil)
+		if err != nil {
+			return "", err
+		}
+		return fmt.Sprint(r.Delete), nil
+	}
+	fixture.EveryCall{What: "the gang", Filter: preemption.NodeResources(), Once: true, Ask: ask, Want: "[ns/low]", Says: fixture.OfResources}.Check(t)
+}

@@ -2,6 +2,7 @@ package combinations
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -92,8 +93,27 @@ func TestContrastIsKubeSchedulers(t *testing.T) {
 	all := func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool { return true }
 	e := preemption.Evaluator{AnyPriority: true, Eligible: all, Contrast: true}
 	r, err := e.Preempt(t.Context(), c, pod("low", "", "", 1, gpus(1)))
-	if err != nil || r.Contrast.Upstream.Outcome == preemption.OutcomePreempt {
+	if err != nil || r.Contrast.Upstream.Outcome == preemption.OutcomePreempt || r.Contrast.By != "" {
 		t.Errorf("%v, %v; want kube-scheduler to find no victim", r, err)
+	}
+	want(t, "the contrast of a fit", askPod(t, e, c, pod("small", "", "", 1, nil)).Contrast, nil)
+
+	prepared := 0
+	e = preemption.Evaluator{Contrast: true, Filters: list[preemption.Filter](fixture.OnePod{OnPrepare: func() error {
+		prepared++
+		return fixture.FailIf(prepared > 1)
+	}})}
+	_, err = e.Examine(t.Context(), c, pod("top", "", "", 200, nil))
+	want(t, "a filter's error in the second decision", errors.Is(err, fixture.ErrHook), true)
+}
+
+// The victim terminates already, and its PDB allows nothing. Among tenants only running pods count against a PDB.
+func TestContrastCountsViolationsAsTheClusterDoes(t *testing.T) {
+	s := protecting(0, state{Nodes: machines("a"), Pods: list(deleted(0, pod("old", "", "a", 1, gpus(8))))})
+	for tenants, violations := range list(1, 0) {
+		s.Queues = withAndWithoutTenants[tenants]
+		r := askPod(t, preemption.Evaluator{Contrast: true}, cluster(t, s), pod("train", "", "", 9, gpus(8)))
+		want(t, "violations", r.Contrast.Violations, violations)
 	}
 }
 

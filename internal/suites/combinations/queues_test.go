@@ -350,6 +350,7 @@ func TestSearchThatGivesUpSaysSo(t *testing.T) {
 	c := cluster(t, state{
 		Nodes: list(node("n", gpus(1))), Queues: list(queue("all", nil)), Pods: pods(30, "p", "all", "n", 0, nil),
 	})
+	plain := cluster(t, state{Nodes: c.Nodes(), Pods: pods(30, "p", "", "n", 0, nil)})
 	for monotone, want := range map[bool]bool{false: true, true: false} {
 		evenLeft := func(_ *preemption.Pod, _ *preemption.Node, there []*preemption.Pod) preemption.Status {
 			odd := func(p *preemption.Pod) bool { return p.Name[len(p.Name)-1]%2 == 1 }
@@ -369,6 +370,11 @@ func TestSearchThatGivesUpSaysSo(t *testing.T) {
 		g, err := e.PreemptGroup(t.Context(), c, gang("urgent", 9, p), nil)
 		if err != nil || g.Outcome != preemption.OutcomeUnhelpful || strings.Contains(g.Reason, "cut short") != want {
 			t.Errorf("monotone %t, as a gang: %+v, %v", monotone, g, err)
+		}
+		e.Victims = preemption.VictimsBest
+		r = askPod(t, e, plain, pod("urgent", "", "", 9, gpus(1)))
+		if r.CutShort != want || strings.Contains(r.Reason, "cut short") != want {
+			t.Errorf("monotone %t, without tenants: %+v", monotone, r)
 		}
 	}
 }

@@ -50,6 +50,9 @@ func hopelessGangs(nodes int) []hopelessGang {
 	}
 	limited := full(all, 0)
 	limited.Queues[0].Limit, limited.Pods = gpus(all/2), nil
+	twoPDBs := protecting(int32(all/2), full(all, 0))
+	twoPDBs.DisruptionBudgets = append(twoPDBs.DisruptionBudgets, protecting(int32(all), twoPDBs).DisruptionBudgets[0])
+	twoPDBs.DisruptionBudgets[1].Name = "loose"
 	return []hopelessGang{
 		{"no node can be cleared", "Borrowed rule: queue steady", scattered, byDefault, 16},
 		{"beyond the guarantee", "Claim rule", full(all/2, 0), byDefault, half + 1},
@@ -57,6 +60,7 @@ func hopelessGangs(nodes int) []hopelessGang {
 		{"beyond what is borrowed", "may be evicted", full(all, all/2), byDefault, half + 1},
 		{"beyond the limit", "Limit rule", limited, byDefault, half + 1},
 		{"beyond a PDB", "may be evicted", protecting(int32(all/2), full(all, 0)), respecting, half + 1},
+		{"beyond the tighter of two PDBs", "may be evicted", twoPDBs, respecting, half + 1},
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 var sparingStuck = preemption.Evaluator{Eligible: preemption.SpareStuck(noon, 2*time.Minute)}
@@ -78,6 +79,27 @@ func TestComposedFunctionsSetAStuckPodApart(t *testing.T) {
 		}
 		want(t, "victims on "+node, fmt.Sprint(names((&preemption.Candidate{Victims: s.Victims}).Pods())), victims)
 		want(t, "feasible on "+node, s.Status.Fits(), node == "a1")
+	}
+}
+
+// The rule spares pods of a low priority that have a TerminatesAt, even running ones. The case has no Node, as for a rack.
+func TestOnlyARefusedTerminatingPodIsSetApart(t *testing.T) {
+	rule := func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return !slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return p.Priority < 5 && !p.TerminatesAt.IsZero() })
+	}
+	n, first, train := machines("a1")[0], deleted(0, pod("first", "", "a1", 5, gpus(8))), pod("train", "", "", 100, gpus(8))
+	refused, accepted, running := deleted(0, pod("refused", "", "a1", 0, nil)), deleted(0, pod("accepted", "", "a1", 5, nil)), pod("running", "", "a1", 0, nil)
+	running.TerminatesAt = noon
+	for second, victims := range map[*preemption.Pod]string{refused: "[first]", accepted: "[accepted first]", running: "[]"} {
+		job := preemption.NewGroupVictim("job", list(first, second), list(n, n))
+		prepared, err := preemption.NodeResources().Prepare(train, fixture.OneNode{Node: n, Pods: job.Pods})
+		want(t, "Prepare", err, nil)
+		run, err := prepared.Begin(n)
+		want(t, "Begin", err, nil)
+		s, err := preemption.SelectVictimsOnNode(preemption.NodeCase{Preemptor: train, DryRun: run, Victims: list(job), Eligible: rule})
+		want(t, "the error", err, nil)
+		want(t, "victims beside "+second.Name, fmt.Sprint(names((&preemption.Candidate{Victims: s.Victims}).Pods())), victims)
+		want(t, "the caller's own victim is selected", slices.Contains(s.Victims, job), second == accepted)
 	}
 }
 
