@@ -24,13 +24,17 @@ func TestAWaitKeepsAGroupsPlan(t *testing.T) {
 			for _, args := range []string{"simulate", "explain --all-pending"} {
 				one, two, warning := k.class+k.offer("a1", 1), k.class+k.offer("a1", 2), "compete for "+k.name
 				pair := gangWithMinimum(1) + membersWithClaims(k, 2)
+				small := gangOfTwo + k.pods(2) + podOrBare("db-0", "", "a1", 1000, 2, "")
+				small += nodeAtNoon("a1", 4) + dueAt("11:00:00", podOrBare("old-0", "", "a1", 10, 2, ""))
 				runCases(t, []commandCase{
 					{"two members are ready", victims(4) + one + gangOfTwo + membersWithClaims(k, 3), "", args, ExitNo, warning},
 					{"one member is ready", victims(2) + one + pair, "", args, ExitNo, warning},
 					{"the other is never tried again", stuck + one + pair, "", args, ExitNo, warning},
+					{"neither starts", small + one, "", args, ExitNo, warning},
 				})
 				runSilentCases(t, []commandCase{
 					{"enough for both", victims(2) + two + pair, "", args, ExitYes, "compete"},
+					{"enough for two that never start", small + two, "", args, ExitNo, "compete"},
 					{"enough for the one that is never tried again", stuck + two + pair, "", args, ExitNo, "compete"},
 				})
 			}
