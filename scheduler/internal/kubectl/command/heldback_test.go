@@ -10,6 +10,10 @@ func TestAGroupNamesWhatHoldsItsMembersBack(t *testing.T) {
 	runCases(t, []commandCase{
 		{"a basic group without ResourceSlices", claiming + basicGroup, "", question, ExitNotTried, noSlices},
 		{"a gang without ResourceSlices", claiming + gangOfTwo, "", question, ExitNotTried, noSlices},
+		{"a member has no node", claiming + gangOfTwo, "", "explain train-0 -o jsonpath={.state}:{.node}:{.fitNodes[0]}", ExitNotTried, "^not-tried::a1"},
+		{"it would fit by itself", claiming + gangOfTwo, "", "explain train-0", ExitNotTried, "If it did: it fits on node a1"},
+		{"a pod without a group", withoutGroup(claiming), "", "explain train-0 -o jsonpath={.node}", ExitNotTried, "^a1"},
+		{"a gated member", emptyNodes + basicGroup + gated, "", "explain train-0 -o jsonpath={.node}", ExitNotTried, "^a1"},
 		{"all members are gated", emptyNodes + basicGroup + gated, "", question, ExitNotTried, "try it: for member train-0, it has scheduling gates"},
 		{
 			"one member is gated", emptyNodes + gangOfTwo + gated + trainPods(1, "", "train-1"), "", question, ExitNotTried,
