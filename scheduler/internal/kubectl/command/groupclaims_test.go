@@ -24,7 +24,7 @@ var claimKinds = []claimKind{
 	{
 		name: "devices", class: doc("resource.k8s.io/v1 DeviceClass", "gpu", "spec: {}"),
 		offer: func(node string, count int) string {
-			devices := strings.Join([]string{"{name: a}", "{name: b}"}[:count], ", ")
+			devices := strings.Join([]string{"{name: a}", "{name: b}", "{name: c}", "{name: d}", "{name: e}"}[:count], ", ")
 			return doc("resource.k8s.io/v1 ResourceSlice", node,
 				fmt.Sprintf("spec: {driver: gpu, nodeName: %s, pool: {name: %[1]s, resourceSliceCount: 1}, devices: [%s]}", node, devices))
 		},
