@@ -42,6 +42,14 @@ func TestAWaitKeepsAGroupsPlan(t *testing.T) {
 	}
 }
 
+// The member never starts, so its claim is still free when the summary explains why.
+func TestTheCheckOfAPlanTakesNoVolume(t *testing.T) {
+	volumes := claimKinds[1]
+	cluster := nodeAtNoon("a1", 4) + dueAt("11:00:00", podOrBare("old-0", "", "a1", 10, 4, "")) + gangOfTwo +
+		volumes.class + volumes.offer("a1", 1) + volumes.pods(2)
+	runCases(t, []commandCase{{"both members", cluster, "", "simulate --steps", ExitNo, "still pending:\n +train-0, train-1: .*compete for volumes"}})
+}
+
 // report-0 waits for old-0, which is stuck on a1. The drain brings db-0, which claims that room.
 func TestADisplacedNomineeEvictsElsewhere(t *testing.T) {
 	const drain = "simulate --what-if 'node c1=drain'"

@@ -45,9 +45,6 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	if err != nil {
 		return nil, err
 	}
-	if err := m.CheckLastPlans(r.Cluster()); err != nil {
-		return nil, err
-	}
 	noteStatuses(s, func(*preemption.Pod) bool { return true })
 	x := &Played{Simulation: simulation(s, r), Report: r, HasPods: len(s.Contents.Cluster.Pods) > 0, KnowsBudgets: knowsBudgets(s)}
 	end := newEnding(r)
