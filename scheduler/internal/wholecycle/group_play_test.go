@@ -17,8 +17,9 @@ import (
 const (
 	settle = 100 * time.Millisecond
 
-	// cyclePause is longer than the longest back-off of the scheduler's queue.
-	cyclePause = 11 * time.Second
+	// cyclePause is longer than the longest back-off of the scheduler's queue. That is ten seconds times the square root of
+	// the number of members.
+	cyclePause = 40 * time.Second
 
 	// restTime has room for a cycle that is under way, a back-off, and two more cycles. If those change nothing, the
 	// scheduler has done what it can.
