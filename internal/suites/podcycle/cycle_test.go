@@ -24,11 +24,13 @@ func TestAnEvaluatorFollowsTheWholeCycle(t *testing.T) {
 			podcycle.ForEachRecording(t, root, func(t *testing.T, records []podcycle.Record) {
 				maps.Copy(shown, podcycle.Compare(t, size.Some(records), route).ByRow)
 			})
-			for _, d := range podcycle.Deviations {
-				if shown[d.Row] == 0 && !size.Quick() {
-					t.Errorf("no attempt shows the deviation %q", d.Row)
+			t.Run("each deviation occurs", func(t *testing.T) {
+				for _, d := range podcycle.Deviations {
+					if shown[d.Row] == 0 && !size.Quick() {
+						t.Errorf("no attempt shows the deviation %q", d.Row)
+					}
 				}
-			}
+			})
 		})
 	}
 }
