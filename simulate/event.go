@@ -58,7 +58,7 @@ func (e *Event) text(as naming) string {
 		if len(e.Pods) == 0 {
 			return "waits: " + e.Reason
 		}
-		if slices.ContainsFunc(e.Pods, func(p *preemption.Pod) bool { return p.NodeName != "" && p.NodeName != e.Node }) {
+		if slices.ContainsFunc(e.Pods, func(p *preemption.Pod) bool { return p.NodeName != e.Node }) {
 			return fmt.Sprintf("waits for %s to go", as.pods(e.Pods))
 		}
 		return fmt.Sprintf("waits for %s to go from %s", as.pods(e.Pods), e.Node)

@@ -90,3 +90,30 @@ func TestAWaitNamesOnlyTheNodeOfTheAwaitedPods(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+// The plan evicts batch from n1 for both members, so the one that gets the free n2 needs no reason of its own.
+func TestAMemberThatEvictsHasNoReason(t *testing.T) {
+	w := stuckWorld(t, 2, []*preemption.Pod{sized("batch", "n1", 1, 4)})
+	enter(&w, true, sized("a", "", 10, 4), sized("b", "", 10, 4))
+	r := mustRun(t, w)
+	for _, e := range r.Events {
+		if e.Kind == simulate.Preempts && e.Reason != "" {
+			t.Errorf("%s evicts %v, and has the reason %q", e.Pod, e.Pods, e.Reason)
+		}
+	}
+}
+
+// The member a leaves while pending, and the departure of brief wakes the gang. After late, it is considered for a retry.
+func TestAnIncompleteGangSaysWhomItWaitsFor(t *testing.T) {
+	for minimum, want := range map[int]string{1: "for required member /a of gang /gang", 2: "for 1 more member of gang /gang"} {
+		w := stuckWorld(t, 1, nil)
+		enter(&w, true, sized("a", "", 10, 5), sized("b", "", 10, 1))
+		w.Gangs[0].MinCount, w.Gangs[0].Required = minimum, 1
+		w.Departures = []simulate.Departure{{At: time.Second, Name: "a"}}
+		w.Arrivals = []simulate.Arrival{{At: time.Second, Pod: sized("brief", "", 1, 1)}, {At: time.Minute, Pod: sized("late", "", 1, 1)}}
+		w.Departures = append(w.Departures, simulate.Departure{At: 2 * time.Second, Name: "brief"})
+		if got := story(mustRun(t, w), simulate.GivesUp); !slices.Equal(got, []string{"1m0s b never runs: " + want}) {
+			t.Errorf("with a minimum of %d: %q, want %q", minimum, got, want)
+		}
+	}
+}

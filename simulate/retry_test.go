@@ -104,6 +104,38 @@ func TestADisplacedNomineeIsTriedAgain(t *testing.T) {
 	}
 }
 
+// The five minutes count from a pod's last cycle.
+func TestARetryFollowsTheLastCycle(t *testing.T) {
+	w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), sized("batch", "n2", 2, 4)}, "old")
+	w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: sized("report", "", 10, 4)}, {At: 3 * time.Minute, Pod: sized("urgent", "", 100, 4)}}
+	want := []string{"6m0s batch is evicted from n2 for report, with 30s to go"}
+	if got := story(mustRun(t, w), simulate.Evicted); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// web-new evicts web-old only for its spread, which does not count terminating pods. So it fits although web-old is stuck.
+func TestARetryBindsANomineeThatFits(t *testing.T) {
+	for _, kind := range []string{"a pod", "a gang", "a gang whose other member waits"} {
+		web := map[string]string{"app": "web"}
+		old, pod := sized("web-old", "n1", 1, 1), onlyOn("n1", sized("web-new", "", 10, 1))
+		old.Labels, pod.Labels = web, web
+		pod.Constraints = &preemption.Constraints{TopologySpread: []preemption.TopologySpreadConstraint{
+			{TopologyKey: "name", MaxSkew: 1, MinDomains: 2, Selector: &preemption.Selector{MatchLabels: web}},
+		}}
+		w := stuckWorld(t, 2, []*preemption.Pod{old, sized("batch", "n2", 1, 4)}, "web-old", "batch")
+		if kind == "a gang whose other member waits" {
+			enter(&w, true, pod, onlyOn("n2", sized("worker", "", 10, 4)))
+			w.Gangs[0].MinCount = 1
+		} else {
+			enter(&w, kind == "a gang", pod)
+		}
+		if got, want := story(mustRun(t, w), simulate.Placed), []string{"5m0s web-new is placed on n1"}; !slices.Equal(got, want) {
+			t.Errorf("%s: %q, want %q", kind, got, want)
+		}
+	}
+}
+
 // report needs n1 whole, and urgent takes half of it. The other half is free for small once report has left n1.
 func TestARetryFreesTheRoomOfANomination(t *testing.T) {
 	for name, onN2 := range map[string]*preemption.Pod{"it is cleared": sized("db", "n2", 1000, 4), "it moves": deleted(sized("older", "n2", 2, 4))} {
