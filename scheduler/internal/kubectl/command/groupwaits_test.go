@@ -50,6 +50,19 @@ func TestTheCheckOfAPlanTakesNoVolume(t *testing.T) {
 	runCases(t, []commandCase{{"both members", cluster, "", "simulate --steps", ExitNo, "still pending:\n +train-0, train-1: .*compete for volumes"}})
 }
 
+// train-0 starts, and urgent-0 evicts it. low-0 then takes the device, before the replacement of the same name is tried.
+func TestAPlanEndsWhenItsMemberIsBound(t *testing.T) {
+	devices := claimKinds[0]
+	first, ofMember := devices.claim("first")
+	second, ofOther := devices.claim("second")
+	cluster := emptyNodes + devices.class + devices.offer("a1", 1) + first + second + gangWithMinimum(1) +
+		podDoc("train-0", "StatefulSet", "", 100, 2, inTrain+ofMember) + podOrBare("low-0", "", "", 5, 1, ofOther) +
+		podDoc("urgent-0", "StatefulSet", "b1", 1000, 3, "")
+	const drain = "simulate --steps --what-if 'node b1=drain'"
+	runCases(t, []commandCase{{"the course", cluster, "", drain, ExitNo, "train-0 +is evicted.*low-0 +is placed on a1"}})
+	runSilentCases(t, []commandCase{{"no warning", cluster, "", drain, ExitNo, "compete"}})
+}
+
 // report-0 waits for old-0, which is stuck on a1. The drain brings db-0, which claims that room.
 func TestADisplacedNomineeEvictsElsewhere(t *testing.T) {
 	const drain = "simulate --what-if 'node c1=drain'"

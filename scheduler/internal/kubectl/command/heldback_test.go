@@ -12,6 +12,7 @@ func TestAGroupNamesWhatHoldsItsMembersBack(t *testing.T) {
 		{"a gang without ResourceSlices", claiming + gangOfTwo, "", question, ExitNotTried, noSlices},
 		{"a member has no node", claiming + gangOfTwo, "", "explain train-0 -o jsonpath={.state}:{.node}:{.fitNodes[0]}", ExitNotTried, "^not-tried::a1"},
 		{"it would fit by itself", claiming + gangOfTwo, "", "explain train-0", ExitNotTried, "If it did: it fits on node a1"},
+		{"it would fit nowhere", nodeDoc("a1") + basicGroup + trainPods(5, hasGate, "train-0"), "", "explain train-0", ExitNotTried, "If it did: preemption does not help"},
 		{"a pod without a group", withoutGroup(claiming), "", "explain train-0 -o jsonpath={.node}", ExitNotTried, "^a1"},
 		{"a gated member", emptyNodes + basicGroup + gated, "", "explain train-0 -o jsonpath={.node}", ExitNotTried, "^a1"},
 		{"all members are gated", emptyNodes + basicGroup + gated, "", question, ExitNotTried, "try it: for member train-0, it has scheduling gates"},

@@ -50,12 +50,21 @@ func TestAPodThatStartsAndIsEvictedHasACause(t *testing.T) {
 func TestEachWayToLoseANodeHasACause(t *testing.T) {
 	urgent := podDoc("urgent-0", "Deployment", "", 100, 4, "")
 	onA1 := func(kind string) string { return nodeAtNoon("a1", 4) + podOrBare("own-0", kind, "a1", 5, 4, "") }
+	// The drain moves own-0 to b1 first, and then urgent-0, which needs all of that node.
+	twice := nodeAtNoon("a1", 8) + nodeDoc("b1") + podDoc("urgent-0", "StatefulSet", "a1", 100, 4, "") + podDoc("own-0", "Job", "a1", 5, 4, "")
+	job := workloadDoc("Job", "own", "backoffLimit: 1,", "{metadata: {labels: {app: own}}, "+podSpec(5, 4, "")+"}")
+	roomLater := emptyNodes + nodeDoc("c1") + podDoc("urgent-0", "StatefulSet", "a1", 100, 4, "") +
+		dueAt("12:10:00", podOrBare("old-0", "", "c1", 1000, 4, "")) + createdAt("12:00:00", podDoc("own-0", "Deployment", "", 5, 4, ""))
 	for name, c := range map[string]struct{ cluster, flags, want string }{
-		"a victim":      {onA1("") + urgent, "", "it is evicted from node a1 for default/urgent-0; nothing replaces it"},
-		"a drain":       {onA1(""), " --what-if 'node a1=drain'", "it is deleted (drain); nothing replaces it"},
-		"a failed node": {onA1("StatefulSet"), " --what-if 'node a1=fail'", "it is deleted (node failure); its controller waits for pod default/own-0 to terminate"},
-		"it is leaving": {nodeAtNoon("a1", 4) + dueAt("12:10:00", podOrBare("own-0", "", "a1", 5, 4, "")), "", "it is being deleted; nothing replaces it"},
-		"it moves":      {onA1("Deployment") + nodeDoc("b1"), " --what-if 'node a1=drain'", ""},
+		"its replacement": {
+			twice + job, " --what-if 'node a1=drain'", "its replacement is evicted from node b1 for default/urgent-0; the Job fails: it exceeds its backoffLimit",
+		},
+		"it starts, is evicted and runs again": {roomLater, " --what-if 'node a1=drain'", ""},
+		"a victim":                             {onA1("") + urgent, "", "it is evicted from node a1 for default/urgent-0; nothing replaces it"},
+		"a drain":                              {onA1(""), " --what-if 'node a1=drain'", "it is deleted (drain); nothing replaces it"},
+		"a failed node":                        {onA1("StatefulSet"), " --what-if 'node a1=fail'", "it is deleted (node failure); its controller waits for pod default/own-0 to terminate"},
+		"it is leaving":                        {nodeAtNoon("a1", 4) + dueAt("12:10:00", podOrBare("own-0", "", "a1", 5, 4, "")), "", "it is being deleted; nothing replaces it"},
+		"it moves":                             {onA1("Deployment") + nodeDoc("b1"), " --what-if 'node a1=drain'", ""},
 	} {
 		played, _, _ := ask[explanation.Simulation](t, c.cluster, "simulate"+c.flags)
 		if p := played.Pods[len(played.Pods)-1]; p.Name != "own-0" || p.Cause != c.want {
