@@ -63,7 +63,7 @@ func TestEachWayToLoseANodeHasACause(t *testing.T) {
 		"a victim":                             {onA1("") + urgent, "", "it is evicted from node a1 for default/urgent-0; nothing replaces it"},
 		"a drain":                              {onA1(""), " --what-if 'node a1=drain'", "it is deleted (drain); nothing replaces it"},
 		"a failed node":                        {onA1("StatefulSet"), " --what-if 'node a1=fail'", "it is deleted (node failure); its controller waits for pod default/own-0 to terminate"},
-		"it is leaving":                        {nodeAtNoon("a1", 4) + dueAt("12:10:00", podOrBare("own-0", "", "a1", 5, 4, "")), "", "it is being deleted; nothing replaces it"},
+		"it is leaving":                        {nodeAtNoon("a1", 4) + dueAt("12:10:00", podOrBare("own-0", "", "a1", 5, 4, "")), "", "it is being deleted"},
 		"it moves":                             {onA1("Deployment") + nodeDoc("b1"), " --what-if 'node a1=drain'", ""},
 	} {
 		played, _, _ := ask[explanation.Simulation](t, c.cluster, "simulate"+c.flags)

@@ -10,8 +10,11 @@ import (
 // cause says why a pod does not run at the end, and is "" if it runs or has departed. If the pod or its replacement is
 // pending, whyPending is the cause of that.
 func (e *ending) cause(p *simulate.PodReport, whyPending string) string {
+	isGone := p.State == simulate.Lost || p.State == simulate.Terminating
 	switch {
-	case p.State == simulate.Lost || p.State == simulate.Terminating:
+	case isGone && e.removals[p.Now] == nil: // it terminates in the dump, so a replacement would be a pod of its own
+		return join("it is being deleted", p.Reason)
+	case isGone:
 		return join(e.loss(p), cmp.Or(p.Reason, "nothing replaces it"))
 	case p.State == simulate.Pending && startsAndIsEvicted(p):
 		return fmt.Sprintf("it starts, but is evicted for %s; its replacement does not run: %s", p.Evictions[0].By, whyPending)
@@ -33,12 +36,9 @@ func (e *ending) loss(p *simulate.PodReport) string {
 	case startsAndIsEvicted(p):
 		subject = "it starts, but"
 	}
-	switch event := e.removals[p.Now]; {
-	case event == nil:
-		return "it is being deleted"
-	case event.Kind == simulate.Evicted:
+	event := e.removals[p.Now]
+	if event.Kind == simulate.Evicted {
 		return fmt.Sprintf("%s is evicted from node %s for %s", subject, event.Node, event.By)
-	default:
-		return fmt.Sprintf("%s is deleted (%s)", subject, event.Reason)
 	}
+	return fmt.Sprintf("%s is deleted (%s)", subject, event.Reason)
 }
