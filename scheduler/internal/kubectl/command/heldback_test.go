@@ -20,6 +20,7 @@ func TestAGroupNamesWhatHoldsItsMembersBack(t *testing.T) {
 			"one member is gated", emptyNodes + gangOfTwo + gated + trainPods(1, "", "train-1"), "", question, ExitNotTried,
 			"needs 2 pods before it is tried, and there are 1; for member train-0, it has scheduling gates",
 		},
+		{"the gang is too small as well", emptyNodes + gangOfTwo + gated, "", question, ExitNotTried, "needs 2 pods before it is tried.*scheduling gates"},
 		{"its only pod is being deleted", emptyNodes + basicGroup + leaving, "", question, ExitNotTried, "none of its pods waits for a node"},
 	})
 }
