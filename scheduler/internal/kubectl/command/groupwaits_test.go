@@ -90,3 +90,17 @@ func TestAGangBelowItsMinimumNamesWhatItLacks(t *testing.T) {
 		{"beyond", cluster + gangWithMinimum(1), "", fail, ExitNo, "default/train: it waits for room beyond the gang's minimum"},
 	})
 }
+
+// urgent-0 takes half of the room that the gang has cleared. Two low pods then get the devices, and the gang is tried again.
+func TestAPlanEndsWithItsNominations(t *testing.T) {
+	devices := claimKinds[0]
+	first, ofFirst := devices.claim("first")
+	second, ofSecond := devices.claim("second")
+	cluster := nodeAtNoon("a1", 4) + nodeDoc("b1") + devices.class + devices.offer("a1", 2) + gangOfTwo + membersWithClaims(devices, 2) +
+		withGrace(60, podOrBare("batch-0", "", "a1", 10, 4, "")) + podDoc("urgent-0", "StatefulSet", "b1", 1000, 2, "") +
+		first + second + podOrBare("low-0", "", "", 5, 1, ofFirst) + podOrBare("low-1", "", "", 5, 1, ofSecond) +
+		dueAt("12:10:00", podOrBare("old-0", "", "b1", 10, 1, ""))
+	const drain = "simulate --steps --what-if 'node b1=drain'"
+	runCases(t, []commandCase{{"the course", cluster, "", drain, ExitNo, "train-1 +loses its claim.*low-1 +is placed on a1"}})
+	runSilentCases(t, []commandCase{{"no warning", cluster, "", drain, ExitNo, "compete"}})
+}
