@@ -132,7 +132,7 @@ func (t *Tracker) OnUpdate(_, object any) { t.set(object) }
 // what it knew last in the field Obj of a DeletedFinalStateUnknown.
 func (t *Tracker) OnDelete(object any) {
 	if v := reflect.ValueOf(object); v.Kind() == reflect.Struct {
-		if f := v.FieldByName("Obj"); f.IsValid() && f.CanInterface() {
+		if f := v.FieldByName("Obj"); f.IsValid() {
 			object = f.Interface()
 		}
 	}
