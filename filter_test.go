@@ -29,6 +29,19 @@ func TestDryRunOfDefaultFilters(t *testing.T) {
 			preemptor: preemption.Pod{Requests: cpus(1)},
 		},
 		{
+			name:      "a request for the resource pods is ignored",
+			preemptor: preemption.Pod{Requests: preemption.Resources{preemption.PodCount: 200}},
+		},
+		{
+			name: "a bound with two values matches no node",
+			node: preemption.Node{Labels: map[string]string{"generation": "8"}},
+			preemptor: preemption.Pod{Constraints: &preemption.Constraints{NodeAffinity: []preemption.NodeSelectorTerm{{
+				MatchExpressions: []preemption.Requirement{{Key: "generation", Operator: preemption.SelectorGt, Values: []string{"1", "2"}}},
+			}}}},
+			want:       verdict{preemption.Unresolvable, "NodeAffinity"},
+			withoutWeb: verdict{preemption.Unresolvable, "NodeAffinity"},
+		},
+		{
 			name:      "an eviction frees resources",
 			preemptor: preemption.Pod{Requests: cpus(4)},
 			want:      verdict{preemption.Unschedulable, "NodeResourcesFit"},
@@ -116,8 +129,12 @@ func TestBadRequestsInAView(t *testing.T) {
 		fail bool
 	}{
 		{"add a negative request", func(r preemption.DryRun) error { return r.Add(cpu(-1), view.node) }, true},
+		{"add the least request", func(r preemption.DryRun) error { return r.Add(cpu(math.MinInt64), view.node) }, true},
 		{"remove a negative request", func(r preemption.DryRun) error { return r.Remove(cpu(-1), view.node) }, true},
 		{"add as much as there can be", func(r preemption.DryRun) error { return r.Add(cpu(math.MaxInt64), view.node) }, false},
+		{"add just what an int64 holds", func(r preemption.DryRun) error {
+			return errors.Join(r.Add(cpu(math.MaxInt64), view.node), r.Add(cpu(1), view.node))
+		}, false},
 		{"add more", func(r preemption.DryRun) error {
 			return errors.Join(r.Add(cpu(math.MaxInt64), view.node), r.Add(cpu(2), view.node))
 		}, true},
@@ -217,7 +234,7 @@ func (f content) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared,
 // A filter that is not concerned with the preemptor takes no part.
 func TestUnconcernedFilters(t *testing.T) {
 	cluster, preemptor := fixture.TwoEach(t)
-	prepared, err := preemption.All(fixture.Unconcerned{}, fixture.Unconcerned{}).Prepare(preemptor, cluster)
+	prepared, err := preemption.All(fixture.Unconcerned{}, fixture.Unconcerned{}, preemption.NodePorts()).Prepare(preemptor, cluster)
 	if prepared != nil || err != nil {
 		t.Errorf("Prepare = %v, %v; want nil, nil: no member is concerned", prepared, err)
 	}
@@ -276,4 +293,71 @@ type disguised struct{ preemption.Filter }
 func (d disguised) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
 	prepared, err := d.Filter.Prepare(p, view)
 	return struct{ preemption.Prepared }{prepared}, err
+}
+
+// The node has one CPU and runs two pods, and the preemptor requests two CPUs.
+func TestShortfallsOfTheLastRefusal(t *testing.T) {
+	cpu := preemption.Shortfall{Resource: preemption.CPU, Requested: 2, Allocatable: 1}
+	for _, test := range []struct {
+		name    string
+		maxPods int64
+		want    []preemption.Shortfall
+	}{
+		{"one more pod has room", 3, []preemption.Shortfall{cpu}},
+		{"the node has too many pods", 1, []preemption.Shortfall{{Resource: preemption.PodCount, Requested: 1, Used: 2, Allocatable: 1}, cpu}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: test.maxPods}}
+			p := &preemption.Pod{Requests: preemption.Resources{preemption.CPU: 2}}
+			run := beginFilter(t, preemption.NodeResources(), p, oneNode{node, []*preemption.Pod{{Name: "a"}, {Name: "b"}}}).(preemption.ShortfallReporter)
+			before := run.Shortfalls()
+			_, err := run.Fits()
+			if diff := cmp.Diff(test.want, run.Shortfalls()); before != nil || err != nil || diff != "" {
+				t.Errorf("before the refusal %v, after it %v (-want +got):\n%s", before, err, diff)
+			}
+		})
+	}
+}
+
+func beginFilter(t *testing.T, f preemption.Filter, p *preemption.Pod, view oneNode) preemption.DryRun {
+	t.Helper()
+	prepared, err := f.Prepare(p, view)
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, err := prepared.Begin(view.node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+// The view knows no namespaces, and the guard's node has no zone.
+func TestAnotherPodsAntiAffinity(t *testing.T) {
+	term := preemption.PodAffinityTerm{TopologyKey: "zone", Selector: &preemption.Selector{}}
+	guard := &preemption.Pod{Name: "guard", Constraints: &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}}
+	view := oneNode{&preemption.Node{Name: "n"}, []*preemption.Pod{guard}}
+	if prepared, err := preemption.InterPodAffinity().Prepare(&preemption.Pod{}, view); prepared != nil || err != nil {
+		t.Errorf("Prepare = %v, %v; want the filter skipped, since no bound pod repels the preemptor", prepared, err)
+	}
+	run, nominee := beginFilter(t, preemption.InterPodAffinity(), guard, view), guard.Clone()
+	nominee.Constraints.PodAntiAffinity[0].NamespaceSelector = &preemption.Selector{MatchLabels: map[string]string{"team": "a"}}
+	if err := run.Add(nominee, view.node); !errors.Is(err, preemption.ErrNoNamespaces) {
+		t.Errorf("adding a pod with a namespace selector returns %v", err)
+	}
+}
+
+// The last refusal of a selection is that of the victim's reprieve.
+func TestDryRunExplainsARefusalInASelection(t *testing.T) {
+	holder := &preemption.Pod{Name: "holder", NodeName: "n", Requests: preemption.Resources{preemption.CPU: 1}, HostPorts: []preemption.HostPort{{Port: 80}}}
+	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 2}}
+	p := &preemption.Pod{Name: "p", Priority: 1, Requests: holder.Requests, HostPorts: holder.HostPorts}
+	for _, f := range []preemption.Filter{preemption.NodeResources(), preemption.NodePorts()} {
+		run := beginFilter(t, preemption.All(f), p, oneNode{node, []*preemption.Pod{holder}})
+		victim := &preemption.Victim{Pods: []*preemption.Pod{holder}, Nodes: []*preemption.Node{node}}
+		_, err := preemption.SelectVictimsOnNode(preemption.NodeCase{Preemptor: p, Node: node, DryRun: run, Victims: []*preemption.Victim{victim}})
+		if err != nil || run.(preemption.ShortfallReporter).Shortfalls() == nil && run.(preemption.CauseReporter).Cause().Pod != holder {
+			t.Errorf("%s names neither a shortfall nor a cause; the error is %v", f.Name(), err)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package api_test
 import (
 	"errors"
 	"reflect"
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -49,7 +50,9 @@ func TestNamespaceSelectorNeedsLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	drawn := &preemption.Constraints{PodAffinity: selecting.PodAntiAffinity}
 	for p, want := range map[*preemption.Pod]error{
+		{Name: "own-affinity", Constraints: drawn}:                    preemption.ErrNoNamespaces,
 		{Name: "own-term", Constraints: selecting}:                    preemption.ErrNoNamespaces,
 		{Name: "repelled", Labels: map[string]string{"app": "web"}}:   preemption.ErrNoNamespaces,
 		{Name: "unconcerned", Labels: map[string]string{"app": "db"}}: nil,
@@ -109,5 +112,31 @@ func TestTheLastReplicaStillRepels(t *testing.T) {
 	}
 	if r := mustPreempt(t, new(preemption.Evaluator), c, web); len(r.Delete) != 1 {
 		t.Errorf("the outcome is %v with the victims %v, want db-1 evicted", r.Outcome, r.Delete)
+	}
+}
+
+func TestInvalidConstraintsAreErrors(t *testing.T) {
+	for want, spoil := range map[string]func(*preemption.Constraints){
+		"minDomains is -1":         func(c *preemption.Constraints) { c.TopologySpread[0].MinDomains = -1 },
+		"nodeAffinityPolicy is":    func(c *preemption.Constraints) { c.TopologySpread[0].NodeAffinityPolicy = "Obey" },
+		"matchLabelKeys[0]":        func(c *preemption.Constraints) { c.TopologySpread[0].MatchLabelKeys = []string{"a b"} },
+		"namespaceSelector: match": func(c *preemption.Constraints) { c.PodAffinity[0].NamespaceSelector = antiAffinityTo("a b").Selector },
+		"metadata.name Exists":     func(c *preemption.Constraints) { c.NodeAffinity[0].MatchFields[0].Operator = preemption.SelectorExists },
+		"metadata.name In []":      func(c *preemption.Constraints) { c.NodeAffinity[0].MatchFields[0].Values = nil },
+	} {
+		t.Run(want, func(t *testing.T) {
+			named := preemption.Requirement{Key: preemption.NodeNameField, Operator: preemption.SelectorIn, Values: []string{"n"}}
+			p := &preemption.Pod{Name: "p", Constraints: &preemption.Constraints{
+				NodeAffinity:   []preemption.NodeSelectorTerm{{MatchFields: []preemption.Requirement{named}}},
+				PodAffinity:    []preemption.PodAffinityTerm{antiAffinityTo("web")},
+				TopologySpread: []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1}},
+			}}
+			spoil(p.Constraints)
+			for _, f := range []preemption.Filter{preemption.PodTopologySpread(), preemption.InterPodAffinity()} {
+				if _, err := f.Prepare(p, fixture.BusyNode()); err == nil || !strings.Contains(err.Error(), want) {
+					t.Errorf("%s returns the error %v", f.Name(), err)
+				}
+			}
+		})
 	}
 }
