@@ -33,15 +33,6 @@ func TestDryRunOfDefaultFilters(t *testing.T) {
 			preemptor: preemption.Pod{Requests: preemption.Resources{preemption.PodCount: 200}},
 		},
 		{
-			name: "a bound with two values matches no node",
-			node: preemption.Node{Labels: map[string]string{"generation": "8"}},
-			preemptor: preemption.Pod{Constraints: &preemption.Constraints{NodeAffinity: []preemption.NodeSelectorTerm{{
-				MatchExpressions: []preemption.Requirement{{Key: "generation", Operator: preemption.SelectorGt, Values: []string{"1", "2"}}},
-			}}}},
-			want:       verdict{preemption.Unresolvable, "NodeAffinity"},
-			withoutWeb: verdict{preemption.Unresolvable, "NodeAffinity"},
-		},
-		{
 			name:      "an eviction frees resources",
 			preemptor: preemption.Pod{Requests: cpus(4)},
 			want:      verdict{preemption.Unschedulable, "NodeResourcesFit"},
@@ -295,28 +286,23 @@ func (d disguised) Prepare(p *preemption.Pod, view preemption.View) (preemption.
 	return struct{ preemption.Prepared }{prepared}, err
 }
 
-// The node has one CPU and runs two pods, and the preemptor requests two CPUs.
+// The node has one CPU and takes one pod, but runs two. The preemptor requests two CPUs.
 func TestShortfallsOfTheLastRefusal(t *testing.T) {
-	cpu := preemption.Shortfall{Resource: preemption.CPU, Requested: 2, Allocatable: 1}
-	for _, test := range []struct {
-		name    string
-		maxPods int64
-		want    []preemption.Shortfall
-	}{
-		{"one more pod has room", 3, []preemption.Shortfall{cpu}},
-		{"the node has too many pods", 1, []preemption.Shortfall{{Resource: preemption.PodCount, Requested: 1, Used: 2, Allocatable: 1}, cpu}},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: test.maxPods}}
-			p := &preemption.Pod{Requests: preemption.Resources{preemption.CPU: 2}}
-			run := beginFilter(t, preemption.NodeResources(), p, oneNode{node, []*preemption.Pod{{Name: "a"}, {Name: "b"}}}).(preemption.ShortfallReporter)
-			before := run.Shortfalls()
-			_, err := run.Fits()
-			if diff := cmp.Diff(test.want, run.Shortfalls()); before != nil || err != nil || diff != "" {
-				t.Errorf("before the refusal %v, after it %v (-want +got):\n%s", before, err, diff)
-			}
-		})
+	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 1}}
+	p, pods := &preemption.Pod{Requests: preemption.Resources{preemption.CPU: 2}}, []*preemption.Pod{{Name: "a"}, {Name: "b"}}
+	run := beginFilter(t, preemption.NodeResources(), p, oneNode{node, pods}).(preemption.ShortfallReporter)
+	expect := func(when string, err error, want ...preemption.Shortfall) {
+		if diff := cmp.Diff(want, run.Shortfalls()); err != nil || diff != "" {
+			t.Errorf("%s: %v (-want +got):\n%s", when, err, diff)
+		}
 	}
+	expect("before a refusal", nil)
+	cpu := preemption.Shortfall{Resource: preemption.CPU, Requested: 2, Allocatable: 1}
+	_, err := run.Fits()
+	expect("with both pods", err, preemption.Shortfall{Resource: preemption.PodCount, Requested: 1, Used: 2, Allocatable: 1}, cpu)
+	removal := errors.Join(run.Remove(pods[0], node), run.Remove(pods[1], node))
+	_, err = run.Fits()
+	expect("without them", errors.Join(removal, err), cpu)
 }
 
 func beginFilter(t *testing.T, f preemption.Filter, p *preemption.Pod, view oneNode) preemption.DryRun {
@@ -344,20 +330,5 @@ func TestAnotherPodsAntiAffinity(t *testing.T) {
 	nominee.Constraints.PodAntiAffinity[0].NamespaceSelector = &preemption.Selector{MatchLabels: map[string]string{"team": "a"}}
 	if err := run.Add(nominee, view.node); !errors.Is(err, preemption.ErrNoNamespaces) {
 		t.Errorf("adding a pod with a namespace selector returns %v", err)
-	}
-}
-
-// The last refusal of a selection is that of the victim's reprieve.
-func TestDryRunExplainsARefusalInASelection(t *testing.T) {
-	holder := &preemption.Pod{Name: "holder", NodeName: "n", Requests: preemption.Resources{preemption.CPU: 1}, HostPorts: []preemption.HostPort{{Port: 80}}}
-	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 2}}
-	p := &preemption.Pod{Name: "p", Priority: 1, Requests: holder.Requests, HostPorts: holder.HostPorts}
-	for _, f := range []preemption.Filter{preemption.NodeResources(), preemption.NodePorts()} {
-		run := beginFilter(t, preemption.All(f), p, oneNode{node, []*preemption.Pod{holder}})
-		victim := &preemption.Victim{Pods: []*preemption.Pod{holder}, Nodes: []*preemption.Node{node}}
-		_, err := preemption.SelectVictimsOnNode(preemption.NodeCase{Preemptor: p, Node: node, DryRun: run, Victims: []*preemption.Victim{victim}})
-		if err != nil || run.(preemption.ShortfallReporter).Shortfalls() == nil && run.(preemption.CauseReporter).Cause().Pod != holder {
-			t.Errorf("%s names neither a shortfall nor a cause; the error is %v", f.Name(), err)
-		}
 	}
 }

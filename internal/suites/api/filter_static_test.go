@@ -231,10 +231,16 @@ func TestKeptAnswersAtOnce(t *testing.T) {
 	}
 }
 
+// After enough cordoned nodes, the engine rules nodes out by their labels.
 func TestANodeSelectorNeedsItsFilter(t *testing.T) {
-	c, p := fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{gpuNode("n", 1)}}), podOnGPUs("p", "", 0, 1)
+	var s preemption.ClusterState
+	for i := range 100 {
+		s.Nodes = append(s.Nodes, gpuNode(fmt.Sprint("n", i), 1))
+		s.Nodes[i].Unschedulable = i < 99
+	}
+	c, p := fixture.NewCluster(t, s), podOnGPUs("p", "", 0, 1)
 	p.NodeSelector = map[string]string{"disk": "ssd"}
-	e := &preemption.Evaluator{Filters: []preemption.Filter{preemption.NodeResources(), preemption.TaintToleration()}}
+	e := &preemption.Evaluator{Filters: []preemption.Filter{preemption.NodeResources(), preemption.NodeUnschedulable()}}
 	if r := mustPreempt(t, e, c, p); r.Outcome != preemption.OutcomeFits {
 		t.Errorf("the outcome is %v, want a fit", r.Outcome)
 	}

@@ -144,20 +144,3 @@ func TestAVictimForQuotaClearsAZone(t *testing.T) {
 		})
 	}
 }
-
-// The node large needs four small victims by its requests. But the job has to go anyway, for a pod on another node.
-func TestAGroupsConflictElsewhereMakesANodeBetter(t *testing.T) {
-	worker, noisy := podOnGPUs("worker", "large", 1, 4), noisyPod("small", 1)
-	worker.Group, noisy.Group = "job", "job"
-	s := preemption.ClusterState{
-		Nodes:     []*preemption.Node{zonedNode("rival", "b", 4), zonedNode("large", "a", 8), zonedNode("small", "a", 0)},
-		Pods:      []*preemption.Pod{worker, noisy, podOnGPUs("x", "rival", 1, 2), podOnGPUs("y", "rival", 1, 1), podOnGPUs("z", "rival", 1, 1)},
-		PodGroups: []*preemption.PodGroup{{Name: "job", Priority: 1, DisruptionMode: preemption.DisruptAll}},
-	}
-	for i := range 4 {
-		s.Pods = append(s.Pods, podOnGPUs(fmt.Sprint("small-", i), "large", 1, 1))
-	}
-	if r := mustPreempt(t, new(preemption.Evaluator), fixture.NewCluster(t, s), avoidingNoise(preemption.Resources{"gpu": 4})); len(r.Delete) != 2 {
-		t.Errorf("the victims are %v, want the two pods of the job", r.Delete)
-	}
-}

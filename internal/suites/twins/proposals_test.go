@@ -40,7 +40,7 @@ func similarNodes(w *world.World) (s preemption.ClusterState) {
 	for i := range 4 {
 		name := fmt.Sprint("n", i)
 		n := &preemption.Node{Name: name, Labels: map[string]string{"host": name}, Allocatable: preemption.Resources{preemption.PodCount: 110}}
-		s.Nodes = append(s.Nodes, n)
+		s.Nodes = append(s.Nodes, n, &preemption.Node{Name: name + "-annex", Labels: n.Labels})
 		for k := range 5 {
 			id := fmt.Sprint(name, "-", k)
 			p := &preemption.Pod{Name: id, UID: id, NodeName: name, Priority: int32(w.Choose(2)), Start: time.Unix(int64(1+w.Choose(100)), 0),
@@ -49,6 +49,9 @@ func similarNodes(w *world.World) (s preemption.ClusterState) {
 			if grouped && w.OneIn(3) {
 				p.Group = id
 				s.PodGroups = append(s.PodGroups, &preemption.PodGroup{Name: id, Priority: int32(w.Choose(3)), DisruptionMode: preemption.DisruptAll})
+			}
+			if p.Group != "" && w.OneIn(3) { // The group has a conflict that its own node does not show.
+				s.Pods = append(s.Pods, &preemption.Pod{Name: id + "-far", NodeName: name + "-annex", Group: id, Labels: map[string]string{"app": "web"}})
 			}
 			n.Allocatable[preemption.CPU] += p.Requests[preemption.CPU]
 			s.Pods = append(s.Pods, p)

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"cmp"
+	"fmt"
 	"testing"
 
 	"example.com/preemption"
@@ -114,33 +115,71 @@ func TestCauseOfARefusal(t *testing.T) {
 	}
 }
 
-// The node a1 has the label generation=8. The pod also has a spread, which reads its node affinity too.
+// The node a1 has the label generation=8.
 func TestWhichNodeAffinityMatches(t *testing.T) {
-	generation := func(operator preemption.SelectorOperator, value string) preemption.NodeSelectorTerm {
-		return preemption.NodeSelectorTerm{MatchExpressions: []preemption.Requirement{{Key: "generation", Operator: operator, Values: []string{value}}}}
-	}
-	name := func(operator preemption.SelectorOperator, value string) preemption.NodeSelectorTerm {
-		return preemption.NodeSelectorTerm{MatchFields: []preemption.Requirement{{Key: preemption.NodeNameField, Operator: operator, Values: []string{value}}}}
-	}
 	for _, tt := range []struct {
-		name string
-		term preemption.NodeSelectorTerm
-		want bool
+		name, key string
+		operator  preemption.SelectorOperator
+		values    []string
+		want      bool
 	}{
-		{"a lower bound", generation(preemption.SelectorGt, "7"), true},
-		{"a bound that is no label value", generation(preemption.SelectorGt, "-1"), false},
-		{"an excluded value that is no label value", generation(preemption.SelectorNotIn, "-1"), false},
-		{"the node is named", name(preemption.SelectorIn, "a1"), true},
-		{"another node is excluded", name(preemption.SelectorNotIn, "b"), true},
+		{"a lower bound", "generation", preemption.SelectorGt, []string{"7"}, true},
+		{"two bounds", "generation", preemption.SelectorGt, []string{"6", "7"}, false},
+		{"a bound that is no label value", "generation", preemption.SelectorGt, []string{"-1"}, false},
+		{"an excluded value that is no label value", "generation", preemption.SelectorNotIn, []string{"-1"}, false},
+		{"the node is named", preemption.NodeNameField, preemption.SelectorIn, []string{"a1"}, true},
+		{"another node is excluded", preemption.NodeNameField, preemption.SelectorNotIn, []string{"b"}, true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			run, _ := beginAmong(t, &preemption.Pod{Name: "p", Constraints: &preemption.Constraints{
-				NodeAffinity:   []preemption.NodeSelectorTerm{tt.term},
-				TopologySpread: []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1}},
-			}}, "a1", nil)
+			required := []preemption.Requirement{{Key: tt.key, Operator: tt.operator, Values: tt.values}}
+			c := &preemption.Constraints{NodeAffinity: []preemption.NodeSelectorTerm{{MatchExpressions: required}}}
+			if tt.key == preemption.NodeNameField {
+				c.NodeAffinity[0] = preemption.NodeSelectorTerm{MatchFields: required}
+				c.TopologySpread = []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1}} // A spread reads the term too.
+			}
+			run, _ := beginAmong(t, &preemption.Pod{Name: "p", Constraints: c}, "a1", nil)
 			if status, err := run.Fits(); err != nil || status.Fits() != tt.want {
 				t.Errorf("the status is %v, %v; want a match: %t", status, err, tt.want)
 			}
 		})
+	}
+}
+
+// spreadCase returns two zones of one node each, of which b is cordoned, and a noisy preemptor that is spread over them.
+func spreadCase(selector *preemption.Selector, pods ...*preemption.Pod) (preemption.ClusterState, *preemption.Gang) {
+	s := preemption.ClusterState{Release: preemption.Release137, Pods: pods, Nodes: []*preemption.Node{zonedNode("a", "a", 1), zonedNode("b", "b", 1)}}
+	s.Nodes[1].Unschedulable = true
+	g := gangOfGPUs(1)
+	g.Members[0].Labels = map[string]string{"app": "noisy"}
+	g.Members[0].Constraints = &preemption.Constraints{TopologySpread: []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1, Selector: selector}}}
+	return s, g
+}
+
+// A group can bring pods back to the emptiest zone, and so turn a refusal into a fit.
+func TestASpreadOverAGroupIsNotMonotone(t *testing.T) {
+	member, single := noisyPod("a", 1), noisyPod("a", 1)
+	member.Name, member.UID, member.Group = "member", "member", "job"
+	s, g := spreadCase(antiAffinityTo("noisy").Selector, member, single)
+	prepared, err := preemption.PodTopologySpread().Prepare(g.Members[0], bareView{fixture.NewCluster(t, s)})
+	if err != nil || prepared.(preemption.MonotoneFilter).Monotone() {
+		t.Errorf("the filter promises to be monotone, or fails: %v", err)
+	}
+}
+
+// The terminating pod would be the cheaper victim, but the spread has never counted it.
+func TestAWrappedSpreadSubtractsNoTerminatingPod(t *testing.T) {
+	leaving := noisyPod("a", 0)
+	leaving.Name, leaving.UID, leaving.Termination = "leaving", "leaving", preemption.TerminatingOther
+	s, g := spreadCase(antiAffinityTo("noisy").Selector, leaving, noisyPod("a", 1))
+	e := &preemption.Evaluator{Victims: preemption.VictimsBest, Filters: calls{}.of(preemption.DefaultFilters()...)}
+	if r := mustPreempt(t, e, fixture.NewCluster(t, s), g.Members[0]); fmt.Sprint(r.Delete) != "[/noisy]" {
+		t.Errorf("the victims are %v, want the running pod", r.Delete)
+	}
+}
+
+func TestAGangsEmptySpreadSelectorCountsAnotherNominee(t *testing.T) {
+	s, g := spreadCase(&preemption.Selector{}, &preemption.Pod{Name: "nominee", Priority: 200, NominatedNode: "a"})
+	if r := planGang(t, new(preemption.Evaluator), fixture.NewCluster(t, s), g, nil); r.Outcome != preemption.OutcomeUnhelpful {
+		t.Errorf("want no node for the member:\n%s", r.Explain())
 	}
 }
