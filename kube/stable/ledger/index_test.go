@@ -113,6 +113,9 @@ func TestIndexAgreesWithTheSelectors(t *testing.T) {
 				c.pdbs = append(c.pdbs, pdb)
 			}
 		}
+		if last := len(c.pdbs) - 1; last >= 0 {
+			c.pdbs[last] = c.pdbs[last].DeepCopy() // An update need not change the selector.
+		}
 		c.checkMatches(t, l.Budgets())
 	}
 }
@@ -140,6 +143,11 @@ func (c *catalog) checkMatches(t *testing.T, budgets *Budgets) {
 		slices.Sort(want[pod])
 		if !slices.Equal(got, want[pod]) {
 			t.Fatalf("%v matches %v, want %v", pod.Labels, got, want[pod])
+		}
+		tally := budgets.Tally()
+		tally.Try([]*v1.Pod{pod})
+		if charged := slices.Collect(tally.Budgets()); len(charged) != len(got) {
+			t.Fatalf("%v is charged to %d PDBs, want %v", pod.Labels, len(charged), got)
 		}
 	}
 }

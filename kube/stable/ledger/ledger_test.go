@@ -120,8 +120,8 @@ func TestCountsOnce(t *testing.T) {
 		w.want("replaced, by the pods alone", 1)
 		w.status(5)
 		w.want("recovered", 2)
-		if len(w.evictions) > 0 {
-			t.Errorf("left over: %v", w.evictions)
+		if len(w.evictions)+len(w.stale) > 0 {
+			t.Errorf("left over: %v, %v", w.evictions, w.stale)
 		}
 	}
 }
@@ -159,6 +159,7 @@ func TestVictimThatIsReplaced(t *testing.T) {
 	w := newWorld(t)
 	old := w.pod[1]
 	r := w.reserve(old)
+	w.want("reserved", 1)
 	w.changePod(1, replace)
 	if start, err := r.Start(old); start || err != nil {
 		t.Errorf("Start = %v, %v for a pod that is gone", start, err)
@@ -187,6 +188,10 @@ func TestStatusLimits(t *testing.T) {
 		"the eviction API has granted one": {func(b *policyv1.PodDisruptionBudget) {
 			b.Status.DisruptionsAllowed, b.Status.DisruptedPods = 1, map[string]metav1.Time{"web-0": {}}
 		}, 1},
+		"the status lists a pod that it still counts": {func(b *policyv1.PodDisruptionBudget) { b.Status.DisruptedPods = map[string]metav1.Time{"web-0": {}} }, 1},
+		"the controller succeeded": {func(b *policyv1.PodDisruptionBudget) {
+			b.Status.Conditions = []metav1.Condition{{Type: policyv1.DisruptionAllowedCondition, Reason: policyv1.SufficientPodsReason}}
+		}, 2},
 		"a selector of expressions": {func(b *policyv1.PodDisruptionBudget) {
 			b.Spec.Selector = &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "app", Operator: metav1.LabelSelectorOpExists}}}
 		}, 2},
@@ -208,8 +213,17 @@ func TestUnreadyPods(t *testing.T) {
 	w.changePod(0, unready)
 	w.changePod(1, unready)
 	violations("the budget is just met", 0)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Generation++ })
+	violations("the status is outdated", 1)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Generation, b.Status.ExpectedPods = 0, 0 })
+	violations("the status expects no pod", 1)
+	w.status(5)
 	w.changePod(2, unready)
 	violations("it is not met", 1)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) {
+		b.Spec.UnhealthyPodEvictionPolicy = new(policyv1.IfHealthyBudget)
+	})
+	violations("IfHealthyBudget", 1)
 	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Spec.UnhealthyPodEvictionPolicy = new(policyv1.AlwaysAllow) })
 	violations("AlwaysAllow", 0)
 }
@@ -220,6 +234,10 @@ func TestStable(t *testing.T) {
 	w.reserve(w.pod[0]).Cancel()
 	if w.Budgets() != before {
 		t.Error("the budgets are new although nothing has changed")
+	}
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.ResourceVersion = "2" })
+	if old, latest := before.Get(nameOf(w.pdb)).PDB, w.Budgets().Get(nameOf(w.pdb)).PDB; old.ResourceVersion != "" || latest.ResourceVersion != "2" || latest.Spec != w.pdb.Spec {
+		t.Errorf("after an update the earlier budgets have %v, and the latest have %v", old, latest)
 	}
 }
 
@@ -321,7 +339,7 @@ func TestLive(t *testing.T) {
 func (w *world) list(i int, healthy int32) {
 	w.status(healthy)
 	w.changePDB(func(b *policyv1.PodDisruptionBudget) {
-		b.Status.DisruptedPods = map[string]metav1.Time{w.pod[i].Name: {}}
+		b.Status.DisruptedPods = map[string]metav1.Time{w.pod[i].Name: {Time: w.time}}
 	})
 }
 
@@ -382,6 +400,9 @@ func TestAdmittedVictimIsNotChargedTwice(t *testing.T) {
 	violations("somebody else's entry", 1)
 	r.Admit(w.pod[0])
 	violations("the reservation's own", 0)
+	w.status(3)
+	violations("the entry has expired", 1)
+	w.list(0, 3)
 	w.changePod(3, unready)
 	violations("the PDB needs the pod by now", 1)
 }
@@ -412,7 +433,58 @@ func TestShrinkingStatefulSet(t *testing.T) {
 	source := &shrinker{w, 2}
 	w.Ledger = New(source, w.now)
 	w.want("it shrinks", 3)
+	source.to = 4
+	w.RecountNamespace("ns")
+	w.want("it shrinks less than the status says", 1)
 	source.to = 0
 	w.RecountNamespace("ns")
 	w.want("it is scaled up again, which the status does not show", 0)
+}
+
+func inPhase(phase v1.PodPhase) func(*v1.Pod) { return func(p *v1.Pod) { p.Status.Phase = phase } }
+
+// One replica may be unavailable. Each step changes the fifth pod, and the status if it expects other replicas.
+func TestScaleOverTime(t *testing.T) {
+	w := newWorld(t)
+	w.Ledger = New(&shrinker{w, 2}, w.now) // The answer must not count for a ReplicaSet.
+	w.pdb.Spec.MaxUnavailable = new(intstr.FromInt32(1))
+	for i := range 4 {
+		w.changePod(i, ownedBy("web", "a"))
+	}
+	for _, step := range []struct {
+		when              string
+		after             time.Duration
+		change            func(*v1.Pod)
+		expected, allowed int32
+	}{
+		{"it has no controller", 0, func(p *v1.Pod) { p.Labels["pod-template-hash"] = "a" }, 4, 2},
+		{"it is adopted", 0, ownedBy("web", "a"), 4, 1},
+		{"it has failed", 0, inPhase(v1.PodFailed), 4, 0},
+		{"it runs again", Doubt / 2, inPhase(v1.PodRunning), 4, 1},
+		{"it has succeeded", 0, inPhase(v1.PodSucceeded), 4, 0},
+		{"its replacement may still come", Doubt / 2, inPhase(v1.PodFailed), 4, 0},
+		{"no replacement has come", Doubt / 2, inPhase(v1.PodFailed), 4, 1},
+		{"five run", 0, inPhase(v1.PodRunning), 4, 1},
+		{"the status shows five", 0, func(p *v1.Pod) {
+			p.Status.Conditions = slices.Insert(p.Status.Conditions, 0, v1.PodCondition{Type: v1.PodInitialized})
+		}, 5, 1},
+		{"it is marked as a victim", 0, mark, 5, 0},
+		{"the status shows a scale-down", 0, terminate, 4, 1},
+	} {
+		w.time = w.time.Add(step.after)
+		w.changePod(4, step.change)
+		if step.expected != w.pdb.Status.ExpectedPods {
+			status := policyv1.PodDisruptionBudgetStatus{ExpectedPods: step.expected, DesiredHealthy: step.expected - 1, DisruptionsAllowed: 5}
+			w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Status = status })
+		}
+		w.want(step.when, step.allowed)
+	}
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Spec.MaxUnavailable, b.Status.ExpectedPods = nil, 0 })
+	w.want("a PDB without an amount has no scale", 1)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Spec.MinAvailable = new(intstr.FromString("half")) })
+	w.want("an invalid amount needs all replicas", 0)
+	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Name, b.Spec.MinAvailable = "other", nil })
+	if w.Budgets(); len(w.scales) > 0 {
+		t.Errorf("the scale of a deleted PDB is kept: %v", w.scales)
+	}
 }
