@@ -161,6 +161,35 @@ func TestKeptBudgetAfterForget(t *testing.T) {
 	}
 }
 
+// The status always allows four evictions. The preemptor stays nominated to n0, so each victim is web-0.
+func TestKeptBudgetFollowsThePods(t *testing.T) {
+	b := newBurst(t, 5, 4)
+	want := func(when string, allowed int32) {
+		t.Helper()
+		b.tracker.Do(func(c *preemption.Cluster) {
+			if got := c.DisruptionBudgets()[0].Allowed; got != allowed {
+				t.Errorf("%s: the PDB allows %d, want %d", when, got, allowed)
+			}
+		})
+	}
+	victims := b.decide("api")
+	want("a pod is being evicted", 3)
+	b.tracker.Forget(victims...)
+	want("its eviction has failed", 4)
+	b.decide("api")
+	b.change(0, func(p *v1.Pod) { p.UID = "successor" })
+	b.deliver(0)
+	want("the victim is replaced", 4)
+	b.decide("api")
+	b.tracker.OnDelete(b.pods[0])
+	want("the victim is gone", 3)
+	b.change(1, func(p *v1.Pod) { p.Status.Phase = v1.PodFailed })
+	b.deliver(0)
+	want("a pod has failed", 2)
+	b.tracker.Forget(&preemption.Pod{Namespace: "default", Name: "web-1", UID: "uid-web-1"})
+	want("the failed pod is forgotten", 2)
+}
+
 // The status lists web-0, which runs, and so does not count it.
 func TestKeptBudgetGivesAListedPodNoPass(t *testing.T) {
 	for allowed, want := range map[int]int{0: 0, 2: 1} {

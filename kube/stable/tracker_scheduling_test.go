@@ -3,10 +3,12 @@ package stable_test
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
@@ -28,7 +30,9 @@ func trackerOf(t *testing.T, objects ...metav1.Object) *stable.Tracker {
 func TestPendingAndAssume(t *testing.T) {
 	node, low, gated, foreign := nodeWith("n", "pods", "9"), podOn("", "low", 1), podOn("", "gated", 9), podOn("", "foreign", 9)
 	gated.Spec.SchedulingGates, foreign.Spec.SchedulerName = []v1.PodSchedulingGate{{Name: "wait"}}, "other"
-	tracker := trackerOf(t, node, low, podOn("", "high", 5), podOn("n", "bound", 9), gated, foreign)
+	deleted := podOn("", "deleted", 9)
+	deleted.DeletionTimestamp = &metav1.Time{}
+	tracker := trackerOf(t, node, low, podOn("", "high", 5), podOn("n", "bound", 9), gated, foreign, deleted)
 	expect := func(when, want string) []*preemption.Pod {
 		t.Helper()
 		pending := tracker.Pending(v1.DefaultSchedulerName)
@@ -44,9 +48,14 @@ func TestPendingAndAssume(t *testing.T) {
 		t.Error("no change is reported")
 	}
 
+	namesake := &preemption.Pod{Namespace: "default", Name: "low", UID: "earlier"}
+	if !errors.Is(tracker.Assume(namesake, "n"), preemption.ErrStale) || !errors.Is(tracker.Assume(pod, "gone"), preemption.ErrStale) {
+		t.Error("an earlier pod of that name or an unknown node is not stale")
+	}
 	if err := tracker.Assume(pod, "n"); err != nil {
 		t.Fatal(err)
 	}
+	tracker.Forget(namesake, &preemption.Pod{Name: "unknown"})
 	tracker.OnUpdate(nil, low.DeepCopy())
 	expect("assumed, and reported pending once more", "[default/high]")
 	if err := tracker.Assume(pod, "n"); !errors.Is(err, preemption.ErrStale) {
@@ -65,6 +74,16 @@ func TestPendingAndAssume(t *testing.T) {
 			t.Error("the assumed pod keeps its node in the cluster")
 		}
 	})
+	tracker.OnAdd(node, false)
+	expect("its node is back", "[default/high default/low]")
+
+	if err := tracker.Assume(pod, "n"); err != nil {
+		t.Fatal(err)
+	}
+	successor := podOn("", "low", 5)
+	successor.UID, successor.CreationTimestamp = "later", metav1.Unix(1, 0)
+	tracker.OnUpdate(low, successor)
+	expect("replaced by a pod of equal priority that is newer", "[default/high default/low]")
 }
 
 func TestForgetUndoesAnEviction(t *testing.T) {
@@ -77,6 +96,10 @@ func TestForgetUndoesAnEviction(t *testing.T) {
 		podOn("n", "a", 0, "cpu", "1"), podOn("n", "b", 0, "cpu", "1"), podOn("", "urgent", 9, "cpu", "2"))
 	preemptForUrgent(t, tracker)
 	tracker.Forget(&preemption.Pod{Namespace: "default", Name: "b", UID: "uid-b"})
+	// These events say nothing new about the pods or the PDB.
+	tracker.OnUpdate(budget, budget)
+	tracker.OnUpdate(nil, nodeWith("n", "cpu", "3", "pods", "9"))
+	tracker.OnAdd(&schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}}, false)
 	tracker.Do(func(c *preemption.Cluster) {
 		a, b, pdb := c.Pod("default", "a"), c.Pod("default", "b"), c.DisruptionBudgets()[0]
 		if a.Termination != preemption.TerminatingByPreemption || b.Termination != preemption.NotTerminating {
@@ -147,6 +170,42 @@ func TestADeletedNomineeLosesItsRoom(t *testing.T) {
 		tracker.OnUpdate(nil, job)
 		if nominees() != 0 || tracker.Err() != nil {
 			t.Errorf("status %q: the deleted pod keeps its room, or is an error: %v", inStatus, tracker.Err())
+		}
+	}
+}
+
+func TestTheFirstOfEqualDefaultClassesHolds(t *testing.T) {
+	tracker := trackerOf(t, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "new"}})
+	for i := range 50 {
+		class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i)}, GlobalDefault: true}
+		if i > 0 {
+			class.PreemptionPolicy = new(v1.PreemptNever)
+		}
+		tracker.OnAdd(class, false)
+		if tracker.Pending(v1.DefaultSchedulerName)[0].PreemptionPolicy == preemption.PreemptNever {
+			t.Fatalf("among %d classes the pod has the policy of a later one", i+1)
+		}
+	}
+}
+
+func TestTrackerKeepsNothingOfDeletedObjects(t *testing.T) {
+	objects := []metav1.Object{labelled(podOn("", "p", 0), "gang", "job"), nodeWith("n"), budget("1", "")}
+	tracker := trackerOf(t, objects...)
+	tracker.KeepBudgets()
+	tracker.SetPodHook(readLabels)
+	tracker.Do(func(*preemption.Cluster) {})
+	if err := tracker.Assume(tracker.Pending(v1.DefaultSchedulerName)[0], "n"); err != nil {
+		t.Fatal(err)
+	}
+	for _, o := range objects {
+		tracker.OnDelete(o)
+	}
+	all := reflect.ValueOf(tracker).Elem()
+	for _, part := range []reflect.Value{all, all.FieldByName("groups"), all.FieldByName("budgets").Elem()} {
+		for field, value := range part.Fields() {
+			if value.Kind() == reflect.Map && value.Len() > 0 && field.Name != "kinds" {
+				t.Errorf("the map %s keeps %d entries", field.Name, value.Len())
+			}
 		}
 	}
 }
