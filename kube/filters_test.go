@@ -31,6 +31,7 @@ func TestNodeAffinity(t *testing.T) {
 		want     string
 	}{
 		{name: "no wish", want: "hdd"},
+		{name: "no required terms", affinity: &v1.Affinity{NodeAffinity: &v1.NodeAffinity{}}, want: "hdd"},
 		{name: "affinity", affinity: required("ssd"), want: "ssd"},
 		{name: "either", affinity: required("hdd", "ssd"), want: "hdd"},
 		{name: "selector", selector: map[string]string{"disk": "ssd"}, want: "ssd"},
@@ -139,6 +140,11 @@ func TestUnjudged(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, kube.Unjudged(p)); diff != "" {
 		t.Errorf("Unjudged (-want +got):\n%s", diff)
+	}
+
+	p.Spec.Volumes[0].VolumeSource = v1.VolumeSource{Ephemeral: &v1.EphemeralVolumeSource{}}
+	if diff := cmp.Diff(want, kube.Unjudged(p)); diff != "" {
+		t.Errorf("Unjudged with an ephemeral volume (-want +got):\n%s", diff)
 	}
 
 	// Wishes and volumes that are always there restrict nothing.

@@ -52,6 +52,7 @@ func TestRequests(t *testing.T) {
 		return p
 	}
 	infeasible := v1.PodCondition{Type: v1.PodResizePending, Status: v1.ConditionTrue, Reason: v1.PodReasonInfeasible}
+	deferred := v1.PodCondition{Type: v1.PodResizePending, Status: v1.ConditionTrue, Reason: v1.PodReasonDeferred}
 
 	for _, tc := range []struct {
 		name string
@@ -68,6 +69,8 @@ func TestRequests(t *testing.T) {
 		},
 		{"a resize under way counts the most of what may be used", resized("n1"), preemption.Resources{"cpu": 2000, "memory": 2 * gi}},
 		{"an infeasible resize counts what is allocated", resized("n1", infeasible), preemption.Resources{"cpu": 1000, "memory": 2 * gi}},
+		{"a deferred resize counts what is desired", resized("n1", deferred), preemption.Resources{"cpu": 2000, "memory": 2 * gi}},
+		{"the most that can be counted", podOn("", "p", 0, "memory", "9223372036854775807"), preemption.Resources{"memory": 1<<63 - 1}},
 		{"a resize of the pod as a whole", resizedAsWhole("n1"), preemption.Resources{"cpu": 3000, "memory": 2 * gi}},
 		{"that of a pending pod counts its spec", resizedAsWhole(""), preemption.Resources{"cpu": 2000, "memory": 1 * gi}},
 		{"a pending pod counts its spec", resized(""), preemption.Resources{"cpu": 2000, "memory": 1 * gi}},
@@ -159,6 +162,7 @@ func TestTermination(t *testing.T) {
 		{"deleted by somebody", &deleted, v1.PodCondition{}, preemption.TerminatingOther},
 		{"evicted", &deleted, target(v1.ConditionTrue, "EvictionByEvictionAPI"), preemption.TerminatingOther},
 		{"mark taken back", &deleted, target(v1.ConditionFalse, v1.PodReasonPreemptionByScheduler), preemption.TerminatingOther},
+		{"another condition", &deleted, v1.PodCondition{Type: v1.PodReady, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}, preemption.TerminatingOther},
 		{"preempted", &deleted, target(v1.ConditionTrue, v1.PodReasonPreemptionByScheduler), preemption.TerminatingByPreemption},
 	} {
 		p := podOn("n1", "p", 0)
@@ -176,5 +180,9 @@ func TestGracePeriodIsBounded(t *testing.T) {
 	got, err := kube.Pod(p, nil)
 	if err != nil || got.GracePeriod < 200*365*24*time.Hour {
 		t.Errorf("grace period %v, %v", got.GracePeriod, err)
+	}
+	p.Spec.TerminationGracePeriodSeconds = pointer(int64(-1))
+	if got, err := kube.Pod(p, nil); err != nil || got.GracePeriod < 0 {
+		t.Errorf("a negative grace period gives %+v, %v", got, err)
 	}
 }

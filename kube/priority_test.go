@@ -21,6 +21,7 @@ func TestPriority(t *testing.T) {
 		class("standard", 20, true, nil),
 		class("modest", 10, true, nil),
 		class("ample", 30, true, nil),
+		class("low", 1, false, nil),
 	})
 	var none *kube.PriorityClasses
 
@@ -46,6 +47,7 @@ func TestPriority(t *testing.T) {
 			err: "Pod default/p: spec.priority: Invalid value: 5: PriorityClass high has the value 1000"},
 		{name: "new, contradicting the policy", classes: classes, class: "polite", policy: pointer(v1.PreemptLowerPriority),
 			err: `Pod default/p: spec.preemptionPolicy: Invalid value: "PreemptLowerPriority": PriorityClass polite has the policy Never`},
+		{name: "new, repeating the policy", classes: classes, class: "polite", policy: pointer(v1.PreemptNever), want: 500, never: true},
 		{name: "new, choosing a policy where the class has none", classes: classes, class: "high", policy: pointer(v1.PreemptNever), want: 1000, never: true},
 		{name: "of a class nobody knows", classes: classes, class: "hihg",
 			err: `Pod default/p: spec.priorityClassName: Not found: "hihg"`},

@@ -39,6 +39,22 @@ func TestRequestsByRelease(t *testing.T) {
 			p.Status.ContainerStatuses = []v1.ContainerStatus{running("main", "1")}
 			p.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Reason: v1.PodReasonInfeasible}}
 		}, []int64{2000, 1000, 1000, 1000, 1000, 1000, 1000}},
+		{"a status without resources", func(p *v1.Pod) {
+			p.Status.ContainerStatuses = []v1.ContainerStatus{{Name: "main", AllocatedResources: list("cpu", "3")}}
+		}, []int64{2000, 2000, 2000, 2000, 2000, 3000, 3000}},
+		{"the statuses of a sidecar and an init container", func(p *v1.Pod) {
+			p.Spec.InitContainers = []v1.Container{container("init", "cpu", "1"), sidecar(container("proxy", "cpu", "1"))}
+			p.Status.InitContainerStatuses = []v1.ContainerStatus{running("init", "9"), running("proxy", "2")}
+		}, []int64{3000, 4000, 4000, 4000, 4000, 9000, 9000}},
+		{"a pod-level status of a resource that the spec does not name", func(p *v1.Pod) {
+			p.Spec.Resources = &v1.ResourceRequirements{Requests: list("memory", "1Gi")}
+			podStatus(p, "1")
+		}, []int64{2000, 2000, 2000, 2000, 2000, 1000, 1000}},
+		{"a status below the overhead", func(p *v1.Pod) {
+			p.Spec.Overhead = list("cpu", "250m")
+			p.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Reason: v1.PodReasonInfeasible}}
+			podStatus(p, "100m")
+		}, []int64{2250, 2250, 2250, 2250, 2250, 350, 250}},
 		{"overhead in the status", func(p *v1.Pod) {
 			p.Spec.Overhead = list("cpu", "250m")
 			podStatus(p, "2250m")
@@ -139,6 +155,10 @@ func TestConstraints(t *testing.T) {
 	}
 	p.Spec.NodeName, want.PodAffinity = "n", nil
 	check()
+	p.Spec.Affinity.NodeAffinity, want.NodeAffinity = nil, nil
+	check()
+	p.Spec.Affinity, p.Spec.TopologySpreadConstraints, want = &v1.Affinity{}, nil, nil
+	check()
 }
 
 func TestTrackerFollowsNamespaces(t *testing.T) {
@@ -181,7 +201,7 @@ func TestAvailabilityDuringRollout(t *testing.T) {
 			if n, ok := scales[owner.Name]; ok {
 				return n, nil
 			}
-			return 0, errors.New("not found")
+			return 1, errors.New("not found")
 		})
 		if err != nil || a.Expected != want {
 			t.Errorf("with the scales %v: %d expected, %v; want %d", scales, a.Expected, err, want)

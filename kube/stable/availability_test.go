@@ -80,6 +80,11 @@ func TestAvailability(t *testing.T) {
 		{name: "missing replicas are unhealthy", budget: budget("", "2"), pods: replicas("web-1", 5), want: 0},
 		{name: "pods without a controller have no scale", budget: budget("", "6"), pods: alone, want: 1},
 		{name: "no limit expects nothing", budget: budget("", ""), pods: seven, want: 0},
+		{name: "no limit asks for no scale", budget: budget("", ""), pods: replicas("web-9", 1), want: 0},
+		{name: "a percentage is of the scale", budget: budget("50%", ""), pods: replicas("web-1", 5), want: 1},
+		{name: "none available", budget: budget("0", ""), pods: seven, want: 7},
+		{name: "all unavailable", budget: budget("", "100%"), pods: seven, want: 7},
+		{name: "a number above a hundred", budget: budget("101", ""), pods: seven, want: 0},
 		{name: "an unknown controller", budget: budget("", "1"), pods: replicas("web-9", 1),
 			err: "PodDisruptionBudget default/web: scale of ReplicaSet web-9: no such controller"},
 		{name: "a string that is no percentage", budget: budget("half", ""), pods: seven,
@@ -124,5 +129,36 @@ func TestAvailabilityCountsCoveredPods(t *testing.T) {
 	b.Spec.Selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "a", Operator: "Like"}}
 	if _, err := stable.Availability(b, pods, nil); err == nil || !strings.Contains(err.Error(), "spec.selector") {
 		t.Errorf("error %v names no field of an invalid selector", err)
+	}
+}
+
+// Each controller has one replica. Only ReplicaSets that are named after their pods' hash belong to a Deployment.
+func TestWhichControllersAreOneDeployment(t *testing.T) {
+	for _, tc := range []struct {
+		name, kind       string
+		hashes           map[string]string // by controller
+		deployment, want int
+	}{
+		{"a rollout", "ReplicaSet", map[string]string{"web-a": "a", "web-b": "b"}, 9, 9},
+		{"a Deployment without replicas", "ReplicaSet", map[string]string{"web-a": "a", "web-b": "b"}, 0, 2},
+		{"two Deployments", "ReplicaSet", map[string]string{"web-a": "a", "api-b": "b"}, 9, 2},
+		{"another kind", "CloneSet", map[string]string{"web-a": "a", "web-b": "b"}, 9, 2},
+		{"a name without the hash", "ReplicaSet", map[string]string{"web-a": "a", "web": "b"}, 9, 2},
+		{"a pod without a hash", "ReplicaSet", map[string]string{"web-a": "a", "web-": ""}, 9, 2},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			var pods []*v1.Pod
+			for controller, hash := range tc.hashes {
+				p := labelled(replicas(controller, 1)[0], "pod-template-hash", hash)
+				p.OwnerReferences[0].Kind = tc.kind
+				pods = append(pods, p)
+			}
+			a, err := stable.Availability(budget("", "1"), pods, func(_ string, owner metav1.OwnerReference) (int32, error) {
+				return map[string]int32{tc.kind: 1, "Deployment": int32(tc.deployment)}[owner.Kind], nil
+			})
+			if err != nil || a.Expected != tc.want {
+				t.Errorf("%d pods are expected, %v; want %d", a.Expected, err, tc.want)
+			}
+		})
 	}
 }

@@ -25,6 +25,7 @@ func TestPodWithAClassAndNoPriority(t *testing.T) {
 		{name: "stored, in a scheduler that reads no classes", meta: stored, want: 0},
 		{name: "new", classes: classes, want: 1000},
 		{name: "handwritten", meta: metav1.ObjectMeta{UID: "u", CreationTimestamp: created}, classes: classes, want: 1000},
+		{name: "exported without its UID", meta: metav1.ObjectMeta{ResourceVersion: "7", CreationTimestamp: created}, classes: classes, want: 1000},
 		{name: "from a fake client", meta: metav1.ObjectMeta{UID: "u", ResourceVersion: "7"}, classes: classes, want: 1000},
 	} {
 		t.Run(c.name, func(t *testing.T) {
