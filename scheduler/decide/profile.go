@@ -17,6 +17,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/dra"
 )
 
 // profile is what has to be known about the plugins of the scheduler's profile.
@@ -63,10 +64,10 @@ func (p *profile) look(ctx context.Context) {
 
 // inTree are the Filter plugins that are known to keep the contract of a dry run.
 var inTree = ofNode.Union(sets.New(names.NodePorts, names.NodeResourcesFit, names.VolumeRestrictions, names.NodeVolumeLimits,
-	names.PodTopologySpread, names.InterPodAffinity, names.DynamicResources))
+	names.PodTopologySpread, names.InterPodAffinity, names.DynamicResources, dra.PluginName))
 
 // ofOwnPods are the Filter plugins for which the pods on other nodes make no difference.
-var ofOwnPods = ofNode.Union(sets.New(names.NodePorts, names.NodeResourcesFit, names.NodeVolumeLimits))
+var ofOwnPods = ofNode.Union(sets.New(names.NodePorts, names.NodeResourcesFit, names.NodeVolumeLimits, dra.PluginName))
 
 // seesOtherNodes reports whether an eviction on one node can change what the cycle's filters say of another.
 func (p *profile) seesOtherNodes(cycle fwk.CycleState) bool {

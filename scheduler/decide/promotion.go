@@ -5,6 +5,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	fwk "k8s.io/kube-scheduler/framework"
+
+	"example.com/preemption/scheduler/internal/dra"
 )
 
 // A program may get its own Filter or SignPod from a type that it embeds beside the Decider. Go promotes only the shallowest
@@ -25,9 +27,12 @@ type (
 // nominee that is being deleted, or has a scheduling gate, does not count.
 //
 // Filter refuses nothing without [Policy.WaitForTerminating], in shadow mode, or if the profile has other PostFilter
-// plugins than this one and DynamicResources. It also passes critical pods, pods that never preempt, members of pod groups,
-// resizes, and pods for which an extender filters or preempts.
-func (p *promoted) Filter(_ context.Context, cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo) *fwk.Status {
+// plugins than this one, DynamicResources and PreemptibleDevices. It also passes critical pods, pods that never preempt,
+// members of pod groups, resizes, and pods for which an extender filters or preempts.
+func (p *promoted) Filter(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo) *fwk.Status {
+	if dra.IsDryRun(ctx) { // that of PreemptibleDevices comes before the end of filtering
+		return nil
+	}
 	return p.decider.filterNode(cycle, pod, node)
 }
 
