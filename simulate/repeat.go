@@ -107,6 +107,7 @@ func (s *Simulation) state() string {
 			put("workload %d %d %d %d %d\n", i, w.oldReplicas, w.newReplicas, w.failures, max(w.notBefore-s.now, 0))
 		}
 	}
+	put("idle retries %d\n", s.idleRetries)
 	put("by start:")
 	slices.SortStableFunc(lives, func(a, b *life) int { return s.startOf(a).Compare(s.startOf(b)) })
 	for i, l := range lives {

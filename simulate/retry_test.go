@@ -3,6 +3,7 @@ package simulate_test
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -147,6 +148,163 @@ func TestARetryFreesTheRoomOfANomination(t *testing.T) {
 			if got := story(mustRun(t, w), simulate.Placed); !slices.Equal(got, want) {
 				t.Errorf("%s, gang=%t: %q, want %q", name, asGang, got, want)
 			}
+			w.Policy.Evaluator.Sampling = randomSampling()
+			if got := story(mustRun(t, w), simulate.Placed); !slices.Equal(got, want) {
+				t.Errorf("%s, gang=%t, with a sample: %q, want %q", name, asGang, got, want)
+			}
+		}
+	}
+}
+
+// jammedWorld has one deleted pod on each node, which fills it and is stuck.
+func jammedWorld(t *testing.T, nodes int, sampling *preemption.Sampling) simulate.World {
+	var pods []*preemption.Pod
+	var names []string
+	for i := range nodes {
+		names = append(names, fmt.Sprint("old-", i+1))
+		pods = append(pods, deleted(sized(names[i], fmt.Sprint("n", i+1), 1, 4)))
+	}
+	w := stuckWorld(t, nodes, pods, names...)
+	w.Policy.Evaluator.Sampling = sampling
+	return w
+}
+
+func randomSampling() *preemption.Sampling {
+	return preemption.DefaultSampling(rand.New(rand.NewPCG(1, 1)).IntN)
+}
+
+// Each sample begins one node further, so each retry would move the nomination of report.
+func TestANominationThatOnlyMovesIsNoCycle(t *testing.T) {
+	draws := 0
+	w := jammedWorld(t, 3, &preemption.Sampling{Min: 1, Offset: func(int) int {
+		draws++
+		return draws
+	}})
+	enter(&w, false, sized("report", "", 10, 4))
+	if r := mustRun(t, w); r.End != simulate.Settled || r.At != 0 {
+		t.Errorf("%s, want it to settle at once", r.Ending())
+	}
+}
+
+// Ten pods wait on 500 nodes. If urgent displaces the first, its retry wakes the others. They must not go on to wake each other.
+func TestSampledNomineesSettle(t *testing.T) {
+	for _, displaces := range []bool{false, true} {
+		w := jammedWorld(t, 500, randomSampling())
+		w.Horizon = 20 * time.Minute
+		for i := range 10 {
+			enter(&w, false, sized(fmt.Sprint("report-", i), "", 10, 4))
+		}
+		r, end := mustRun(t, w), time.Duration(0)
+		if displaces {
+			first := r.Events[slices.IndexFunc(r.Events, func(e simulate.Event) bool { return e.Kind == simulate.Preempts })]
+			w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: onlyOn(first.Node, sized("urgent", "", 100, 4))}}
+			w.Policy.Evaluator.Sampling = randomSampling() // it draws the same samples again
+			r, end = mustRun(t, w), 302*time.Second        // the move wakes the others, after their back-off
+		}
+		if r.End != simulate.Settled || r.At != end {
+			t.Errorf("displaces=%t: %s, want it to settle after %v", displaces, r.Ending(), end)
+		}
+	}
+}
+
+// report waits for old, and no event wakes it. Its first sample has only n1, and each later one only n2.
+func TestARetryDrawsANewSample(t *testing.T) {
+	w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), sized("batch", "n2", 2, 4)}, "old")
+	enter(&w, false, sized("report", "", 10, 4))
+	draws := 0
+	w.Policy.Evaluator.Sampling = &preemption.Sampling{Min: 1, Offset: func(int) int {
+		draws++
+		return min(draws-1, 1)
+	}}
+	if got, want := story(mustRun(t, w), simulate.Placed), []string{"5m30s report is placed on n2"}; !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// report waits for old on n1, and is woken when short is gone from n3. By then its sample has only n2.
+func TestASampleMovesANominationBeforeTheLastRetry(t *testing.T) {
+	pods := []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), deleted(sized("older", "n2", 1, 4)), deleted(sized("short", "n3", 1, 1)), sized("db", "n3", 1000, 1)}
+	w := stuckWorld(t, 3, pods, "old", "older")
+	enter(&w, false, sized("report", "", 10, 4))
+	draws := 0
+	w.Policy.Evaluator.Sampling = &preemption.Sampling{Min: 1, Offset: func(int) int {
+		draws++
+		return min(draws-1, 1)
+	}}
+	want := []string{"0s report claims n1, where pods are terminating", "30s report claims n2, where pods are terminating"}
+	if got := story(mustRun(t, w), simulate.Preempts); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// With two nodes and samples in turn, each question about the retry finds batch, and each retry itself finds old.
+func TestRetriesThatNeverEvictComeToAnEnd(t *testing.T) {
+	w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), sized("batch", "n2", 2, 4)}, "old")
+	enter(&w, false, sized("report", "", 10, 4))
+	draws := 0
+	w.Policy.Evaluator.Sampling = &preemption.Sampling{Min: 1, Offset: func(int) int {
+		draws++
+		return draws - 1
+	}}
+	if r := mustRun(t, w); r.End != simulate.Settled || r.At != time.Hour {
+		t.Errorf("%s, want it to settle after twelve retries", r.Ending())
+	}
+}
+
+// Twenty pods wait for old pods that are due five minutes apart. Each retry lets one more pod evict.
+func TestRetriesThatEvictHaveNoLimit(t *testing.T) {
+	const count = 20
+	var pods, pending []*preemption.Pod
+	var stuck []string
+	for i := range count {
+		old := deleted(sized(fmt.Sprint("old-", i), fmt.Sprint("n", i+1), int32(i), 4))
+		old.TerminatesAt = noon.Add(time.Duration(i) * 5 * time.Minute)
+		pods = append(pods, old, sized(fmt.Sprint("batch-", i), fmt.Sprint("n", count+i+1), 50, 4))
+		pending, stuck = append(pending, sized(fmt.Sprint("report-", i), "", 100, 4)), append(stuck, old.Name)
+	}
+	w := stuckWorld(t, 2*count, pods, stuck...)
+	w.Now, w.Pending, w.Hooks.Configure = noon, pending, sparingStuck
+	if got := story(mustRun(t, w), simulate.Placed); len(got) != count {
+		t.Errorf("%d pods start, want %d: %q", len(got), count, got)
+	}
+}
+
+var noon = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+
+func sparingStuck(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+	e.Eligible = preemption.SpareStuck(now, 2*time.Minute)
+}
+
+// report waits for old, which is stuck. SpareStuck gives old up two minutes after it was due. If that is before the retry,
+// report evicts batch. A woken report has had a second cycle, in which nothing changed.
+func TestTheLastRetrySeesItsOwnTime(t *testing.T) {
+	for _, test := range []struct {
+		name  string
+		due   time.Duration
+		woken bool
+		want  []string
+		end   time.Duration
+	}{
+		{"overdue", 20 * time.Second, false, []string{"5m30s report is placed on n2"}, 330 * time.Second},
+		{"overdue and woken", 20 * time.Second, true, []string{"6m0s report is placed on n2"}, 6 * time.Minute},
+		{"not overdue by then", 3 * time.Minute, false, nil, 0},
+	} {
+		for _, asGang := range []bool{false, true} {
+			t.Run(fmt.Sprint(test.name, "/gang=", asGang), func(t *testing.T) {
+				old := deleted(sized("old", "n1", 1, 4))
+				old.TerminatesAt = noon.Add(test.due)
+				pods := []*preemption.Pod{old, sized("batch", "n2", 2, 4), sized("db", "n3", 1000, 1)}
+				if test.woken {
+					pods = append(pods, deleted(sized("short", "n3", 1, 1)))
+				}
+				w := stuckWorld(t, 3, pods, "old")
+				w.Now, w.Hooks.Configure = noon, sparingStuck
+				enter(&w, asGang, sized("report", "", 10, 4))
+				r := mustRun(t, w)
+				if got := story(r, simulate.Placed); !slices.Equal(got, test.want) || r.At != test.end {
+					t.Errorf("%q, and %s; want %q after %v", got, r.Ending(), test.want, test.end)
+				}
+			})
 		}
 	}
 }
