@@ -16,8 +16,8 @@ import (
 )
 
 var (
-	firstWorld = flag.Int("first-world", 0, "the first seed of TestASettledWorldIsAtRest")
-	worlds     = flag.Int("worlds", size.Of(16_000, 100_000), "how many seeds it tries")
+	firstWorld = flag.Int("first-world", 0, "the first seed of the laws about settling")
+	worlds     = flag.Int("worlds", size.Of(16_000, 100_000), "how many seeds they try")
 )
 
 // A crowd draws a small, nearly full cluster in which pods and gangs compete for the room of terminating pods.
@@ -28,12 +28,25 @@ type crowd struct {
 	stuck      map[string]bool
 	stuckShare float64
 	serial     int
+	kind       kind
 }
 
-func crowdedWorld(t testing.TB, seed int) simulate.World {
-	c := &crowd{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), stuck: map[string]bool{}}
+// A kind says how a world is drawn.
+type kind string
+
+const (
+	plain      kind = "plain"      // with the zero Evaluator
+	configured kind = "configured" // with some settings
+	jammed     kind = "jammed"     // with some settings, and most pods are stuck in termination
+)
+
+func crowdedWorld(t testing.TB, seed int, k kind) simulate.World {
+	c := &crowd{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), stuck: map[string]bool{}, kind: k}
 	c.state.Release = oneOf(c, preemption.Release137, preemption.Release138)
 	c.stuckShare = oneOf(c, 0, 0.5, 0.5, 1)
+	if k == jammed {
+		c.stuckShare = 1
+	}
 	c.world = simulate.World{Now: time.Unix(2e6, 0), Lag: c.IntN(2) == 0, SkipBackOff: c.IntN(2) == 0}
 	for range 2 + c.IntN(4) {
 		c.addNode()
@@ -52,6 +65,9 @@ func crowdedWorld(t testing.TB, seed int) simulate.World {
 			return simulate.Stuck
 		}
 		return 0
+	}
+	if k != plain {
+		c.addSettings(t)
 	}
 	c.world.Cluster = fixture.NewCluster(t, c.state)
 	return c.world
@@ -81,7 +97,7 @@ func (c *crowd) addNode() {
 		free -= cpu
 		p := c.pod("low", 1+c.IntN(3), cpu)
 		p.NodeName, p.Start = n.Name, time.Unix(1+c.Int64N(1e6), 0)
-		if c.IntN(4) == 0 {
+		if c.IntN(4) == 0 || c.kind == jammed && c.IntN(4) > 0 {
 			p.Termination, p.TerminatesAt = preemption.TerminatingOther, c.world.Now.Add(p.GracePeriod)
 		}
 		if p.Termination != preemption.NotTerminating || c.IntN(8) == 0 {
@@ -116,58 +132,150 @@ func (c *crowd) addGang() {
 	c.state.PodGroups = append(c.state.PodGroups, &preemption.PodGroup{Name: name, Priority: g.Priority, DisruptionMode: mode})
 }
 
-// restless asks the library about all that is pending in a cluster, and names what would start or evict.
-func restless(t *testing.T, c *preemption.Cluster, gangs []*preemption.Gang) (names []string) {
-	var e preemption.Evaluator
+// A run is a world that has been played, with what its hooks have seen.
+type run struct {
+	*simulate.Report
+	world     simulate.World
+	lastCycle map[string]time.Duration // of each pod
+	retried   bool                     // it has asked whether a retry would change anything
+}
+
+func play(t *testing.T, w simulate.World) *run {
+	r := &run{world: w, lastCycle: map[string]time.Duration{}}
+	unplayed := 0 // decisions that no cycle has explained
+	w.Hooks.Configure = func(e *preemption.Evaluator, p *preemption.Pod, now time.Time) {
+		r.retried = r.retried || unplayed > 0
+		unplayed++
+		*e = r.evaluator(p, now.Sub(w.Now))
+	}
+	w.Hooks.Decided = func(d simulate.Decision) error {
+		unplayed = 0
+		if d.Gang != nil && d.Outcome() == preemption.OutcomeFits && slices.ContainsFunc(d.Gang.Assignments, leftOut) {
+			unplayed = -1 // the members that are left out are asked again at once
+		}
+		for _, p := range d.Pods {
+			r.lastCycle[p.Name] = d.At
+		}
+		return nil
+	}
+	r.Report = mustRun(t, w)
+	return r
+}
+
+func leftOut(a preemption.Assignment) bool { return a.Node == nil }
+
+func (r *run) evaluator(p *preemption.Pod, at time.Duration) (e preemption.Evaluator) {
+	if r.world.Hooks.Configure != nil {
+		r.world.Hooks.Configure(&e, p, r.world.Now.Add(at))
+	}
+	return e
+}
+
+// nextEvaluator is that of the next retry of a nominated pod or gang. The mere passing of time wakes no other.
+func (r *run) nextEvaluator(pods ...*preemption.Pod) preemption.Evaluator {
+	at := r.lastCycle[pods[0].Name]
+	for _, n := range r.Cluster().Nodes() {
+		for at <= r.At && slices.Contains(r.Cluster().NominatedTo(n.Name), pods[0]) {
+			at += 5 * time.Minute
+		}
+	}
+	return r.evaluator(pods[0], at)
+}
+
+// restless asks the library about all that is pending at the end, and names what would start or evict.
+func (r *run) restless(t *testing.T) (names []string) {
 	pending, onNodes := map[string][]*preemption.Pod{}, map[string]int{}
-	for _, p := range c.State().Pods {
+	for _, p := range r.Cluster().State().Pods {
 		if p.NodeName == "" {
-			pending[p.Group] = append(pending[p.Group], p)
+			pending[p.Group] = append(pending[p.Group], r.Cluster().Pod(p.Namespace, p.Name))
 		} else {
 			onNodes[p.Group]++
 		}
 	}
 	for _, p := range pending[""] {
-		r, err := e.Preempt(t.Context(), c, p)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r.Outcome == preemption.OutcomeFits || len(r.Delete) > 0 {
+		if r.actsWithEverySample(t, p) {
 			names = append(names, p.Name)
 		}
 	}
-	for _, g := range gangs {
+	for _, g := range r.world.Gangs {
+		if len(r.Cluster().Queues()) > 0 { // with tenants, terminating members do not count
+			onNodes[g.Name] -= r.terminatingMembers(g)
+		}
 		rest := &preemption.Gang{Name: g.Name, Priority: g.Priority, MinCount: max(1, g.MinCount-onNodes[g.Name]), Members: pending[g.Name]}
 		if len(rest.Members) < rest.MinCount {
 			continue
 		}
 		slices.SortFunc(rest.Members, func(a, b *preemption.Pod) int { return strings.Compare(a.Name, b.Name) })
-		r, err := e.PreemptGroup(t.Context(), c, rest, preemption.GivenPlacement{})
+		e := r.nextEvaluator(rest.Members...)
+		plan, err := e.PreemptGroup(t.Context(), r.Cluster(), rest, preemption.GivenPlacement{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.Outcome == preemption.OutcomeFits || len(r.Ready)+len(r.Delete) > 0 {
+		if plan.Outcome == preemption.OutcomeFits || len(plan.Ready)+len(plan.Delete) > 0 {
 			names = append(names, "gang "+g.Name)
 		}
 	}
 	return names
 }
 
+func (r *run) terminatingMembers(g *preemption.Gang) (count int) {
+	for _, p := range r.Cluster().State().Pods {
+		if p.Group == g.Name && p.Termination != preemption.NotTerminating {
+			count++
+		}
+	}
+	return count
+}
+
+// actsWithEverySample reports whether a pod would start or evict. A simulation draws one sample, which may be any.
+func (r *run) actsWithEverySample(t *testing.T, p *preemption.Pod) bool {
+	for offset := range r.Cluster().Nodes() {
+		e := r.nextEvaluator(p)
+		if s := e.Sampling; s != nil && s.Offset != nil {
+			e.Sampling = &preemption.Sampling{Min: s.Min, TiesOnly: s.TiesOnly, Offset: func(int) int { return offset }}
+		}
+		d, err := e.Preempt(t.Context(), r.Cluster(), p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if d.Outcome != preemption.OutcomeFits && len(d.Delete) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// evictsForEver reports whether a pod evicts another for its anti-affinity or spread, and the replacement is in its way again.
+func (r *run) evictsForEver() bool { return r.End == simulate.Repeats && len(r.Cycle.Pods) > 0 }
+
 // kube-scheduler tries each pending pod again and again. So a world has settled only if no further cycle starts or evicts a pod.
 func TestASettledWorldIsAtRest(t *testing.T) {
 	for seed := *firstWorld; seed < *firstWorld+*worlds; seed++ {
-		w := crowdedWorld(t, seed)
-		r, err := simulate.Run(t.Context(), w)
-		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
+		for _, k := range []kind{plain, configured} {
+			r := play(t, crowdedWorld(t, seed, k))
+			if r.End == simulate.Settled {
+				if names := r.restless(t); len(names) > 0 {
+					t.Errorf("seed %d, %s: it settles, but %q would start or evict", seed, k, names)
+				}
+			} else if k == plain && !r.evictsForEver() {
+				t.Errorf("seed %d, %s: %s", seed, k, r.Ending())
+			}
 		}
-		if r.End == simulate.Repeats && len(r.Cycle.Pods) > 0 {
-			continue // a pod evicts another for its anti-affinity or spread, and the replacement is in its way again
+	}
+}
+
+// The last retry never keeps a run from settling, unless pods keep starting or being evicted. Before that retry, nominees with
+// varying samples can wake each other for ever.
+func TestARetriedWorldSettles(t *testing.T) {
+	for seed := *firstWorld; seed < *firstWorld+*worlds; seed++ {
+		w := crowdedWorld(t, seed, jammed)
+		w.Horizon = 3 * time.Hour
+		lateProgress := func(e simulate.Event) bool {
+			return (e.Kind == simulate.Placed || e.Kind == simulate.Evicted) && e.At > w.Horizon-time.Hour
 		}
-		if r.End != simulate.Settled {
+		r := play(t, w)
+		if r.retried && r.End != simulate.Settled && !r.evictsForEver() && !slices.ContainsFunc(r.Events, lateProgress) {
 			t.Errorf("seed %d: %s", seed, r.Ending())
-		} else if names := restless(t, r.Cluster(), w.Gangs); len(names) > 0 {
-			t.Errorf("seed %d: it settles, but %q would start or evict", seed, names)
 		}
 	}
 }
