@@ -114,3 +114,33 @@ func TestDelaysAreCounted(t *testing.T) {
 		t.Errorf("the series go from %q to %q, want one delay", before, after)
 	}
 }
+
+// A group needs the whole of n1. old is the victim of its earlier attempt, and young has started since.
+func TestAGroupThatHasEvictedKeepsItsNodeDuringTheDelay(t *testing.T) {
+	for evicted, wantNominees := range map[bool]int{true: 1, false: 0} {
+		s, member := oldAndYoung(), pod("a", "", 100, 4000, 0)
+		s.args.PreemptionDelay, s.features.EnableGenericWorkload = "2m", true
+		if evicted {
+			s.pods[0].DeletionTimestamp, member.Status.NominatedNodeName = new(metav1.Now()), "n1"
+			s.pods[0].Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
+		}
+		b := newPolicyBench(t, s)
+		if status := b.scheduleGang(member); len(b.nominated["n1"]) != wantNominees || !strings.Contains(status.Message(), "minRunTime") {
+			t.Errorf("evicted=%t: %v, with %d nominees; want %d", evicted, status, len(b.nominated["n1"]), wantNominees)
+		}
+	}
+}
+
+// The end of the delay would change nothing for it, and a group's attempt is slow.
+func TestAGroupThatNeverEvictHoldsBackIsNotWokenByTheDelay(t *testing.T) {
+	inVirtualTime(t, "", func(t *testing.T) {
+		s := delaying()
+		s.args.NeverEvict, s.features.EnableGenericWorkload, s.pods[0] = selecting("kept"), true, ready(s.pods[0], "kept")
+		b := newPolicyBench(t, s)
+		if status := b.scheduleGang(urgent("a")); !strings.Contains(status.Message(), "neverEvict") {
+			t.Fatalf("%v, want it to be held back", status)
+		}
+		time.Sleep(2 * time.Minute)
+		b.wantNotActivated()
+	})
+}
