@@ -104,3 +104,40 @@ func TestAPlanEndsWithItsNominations(t *testing.T) {
 	runCases(t, []commandCase{{"the course", cluster, "", drain, ExitNo, "train-1 +loses its claim.*low-1 +is placed on a1"}})
 	runSilentCases(t, []commandCase{{"no warning", cluster, "", drain, ExitNo, "compete"}})
 }
+
+// The gang waits for its slow victim on a1. Meanwhile infer-0 starts there, and takes the only device or volume.
+func TestAPodOutsideTheGroupIsNoCompetingMember(t *testing.T) {
+	for _, k := range claimKinds {
+		t.Run(k.name, func(t *testing.T) {
+			claim, spec := k.claim("infer")
+			onA1 := "nodeSelector: {kubernetes.io/hostname: a1}, "
+			cluster := nodeAtNoon("a1", 8) + k.class + k.offer("a1", 1) + claim + podOrBare("infer-0", "", "", 1000, 4, onA1+spec) +
+				withGrace(10, podOrBare("batch-0", "", "a1", 10, 2, "")) + withGrace(20, podOrBare("batch-1", "", "a1", 10, 2, "")) +
+				withGrace(60, podOrBare("batch-2", "", "a1", 10, 4, ""))
+			b1 := nodeAtNoon("b1", 4) + k.offer("b1", 1)
+			members := func(count int) string {
+				return strings.ReplaceAll(k.pods(count), "requests: {cpu: 1}", "requests: {cpu: 4}")
+			}
+			busyB1 := b1 + podOrBare("report-0", "", "b1", 20, 4, "")
+			launcher := trainPods(0, onA1, "train-9")
+			silent := []commandCase{
+				{"one member", cluster + busyB1 + gangWithMinimum(1) + members(1), "", "simulate", ExitYes, "compete"},
+				{"a launcher without claims", cluster + busyB1 + gangOfTwo + members(1) + launcher, "", "simulate", ExitYes, "compete"},
+				{"a member on each node", cluster + busyB1 + gangOfTwo + members(2), "", "simulate", ExitNo, "compete"},
+				{"the other member has started", cluster + b1 + gangWithMinimum(1) + members(2), "", "simulate", ExitNo, "compete"},
+			}
+			runSilentCases(t, silent)
+			runCases(t, []commandCase{
+				{"two members count on it", cluster + gangOfTwo + membersWithClaims(k, 2), "", "simulate", ExitNo, "compete for " + k.name},
+			})
+		})
+	}
+}
+
+// Both nodes reach the only volume. The plan has one member on each, and the first to start takes it.
+func TestMembersOnDifferentNodesCompete(t *testing.T) {
+	volumes := claimKinds[1]
+	volume := strings.Replace(volumes.offer("a1", 1), "values: [a1]", "values: [a1, b1]", 1)
+	members := strings.ReplaceAll(volumes.pods(2), "requests: {cpu: 1}", "requests: {cpu: 4}")
+	runCases(t, []commandCase{{"a gang", emptyNodes + volumes.class + volume + gangOfTwo + members, "", "simulate", ExitYes, "compete for volumes"}})
+}
