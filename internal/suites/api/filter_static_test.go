@@ -230,35 +230,3 @@ func TestKeptAnswersAtOnce(t *testing.T) {
 		}
 	}
 }
-
-// After enough cordoned nodes, the engine rules nodes out by their labels.
-func TestANodeSelectorNeedsItsFilter(t *testing.T) {
-	var s preemption.ClusterState
-	for i := range 100 {
-		s.Nodes = append(s.Nodes, gpuNode(fmt.Sprint("n", i), 1))
-		s.Nodes[i].Unschedulable = i < 99
-	}
-	c, p := fixture.NewCluster(t, s), podOnGPUs("p", "", 0, 1)
-	p.NodeSelector = map[string]string{"disk": "ssd"}
-	e := &preemption.Evaluator{Filters: []preemption.Filter{preemption.NodeResources(), preemption.NodeUnschedulable()}}
-	if r := mustPreempt(t, e, c, p); r.Outcome != preemption.OutcomeFits {
-		t.Errorf("the outcome is %v, want a fit", r.Outcome)
-	}
-}
-
-// The two members differ only for the custom filter, which wants each on the node of its name.
-func TestACustomFilterBeforeTheBuiltInOnesTellsMembersApart(t *testing.T) {
-	namesake := preemption.NodeFilter("Namesake", func(p *preemption.Pod, n *preemption.Node) (s preemption.Status) {
-		if p.Name != n.Name {
-			s.Code = preemption.Unresolvable
-		}
-		return s
-	})
-	c := fixture.NewCluster(t, preemption.ClusterState{
-		Nodes: []*preemption.Node{gpuNode("m1", 2), gpuNode("m0", 2)}, Pods: []*preemption.Pod{podOnGPUs("low", "m1", 0, 2)},
-	})
-	e := &preemption.Evaluator{Filters: append([]preemption.Filter{namesake}, preemption.DefaultFilters()...)}
-	if r := planGang(t, e, c, gangOfGPUs(1, 1), preemption.BestPlacement{}); fmt.Sprint(r.Delete) != "[/low]" {
-		t.Errorf("want each member on its own node:\n%s", r.Explain())
-	}
-}

@@ -35,7 +35,7 @@ func TestSelectorCountsOnlyWithItsFilter(t *testing.T) {
 	var s scene
 	s.addPod(s.addNode("foreign"), 64)
 	anyNode := func(*preemption.Pod, *preemption.Node) preemption.Status { return preemption.Status{} }
-	e := &preemption.Evaluator{Filters: []preemption.Filter{preemption.NodeResources(), preemption.NodeFilter("NodeAffinity", anyNode)}}
+	e := &preemption.Evaluator{Filters: []preemption.Filter{preemption.NodeResources(), preemption.TaintToleration(), preemption.NodeFilter("NodeAffinity", anyNode)}}
 	if r := preempt(t, e, s.cluster(t), pendingIn("own", 64)); len(r.Delete) != 1 {
 		t.Errorf("the pod evicts %v, want the foreign pod", r.Delete)
 	}
