@@ -144,6 +144,9 @@ func (c *catalog) checkMatches(t *testing.T, budgets *Budgets) {
 		if !slices.Equal(got, want[pod]) {
 			t.Fatalf("%v matches %v, want %v", pod.Labels, got, want[pod])
 		}
+		for range budgets.Matching(pod) {
+			break // The loop panics if the iterator goes on.
+		}
 		tally := budgets.Tally()
 		tally.Try([]*v1.Pod{pod})
 		if charged := slices.Collect(tally.Budgets()); len(charged) != len(got) {

@@ -3,6 +3,7 @@ package ledger
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,6 +59,7 @@ func (w *world) changePDB(change func(*policyv1.PodDisruptionBudget)) {
 func (w *world) status(healthy int32) {
 	w.changePDB(func(b *policyv1.PodDisruptionBudget) {
 		b.Status = policyv1.PodDisruptionBudgetStatus{ExpectedPods: 5, DesiredHealthy: 3, CurrentHealthy: healthy, DisruptionsAllowed: max(0, healthy-3)}
+		b.Status.Conditions = []metav1.Condition{{Type: policyv1.DisruptionAllowedCondition}}
 	})
 }
 
@@ -189,9 +191,6 @@ func TestStatusLimits(t *testing.T) {
 			b.Status.DisruptionsAllowed, b.Status.DisruptedPods = 1, map[string]metav1.Time{"web-0": {}}
 		}, 1},
 		"the status lists a pod that it still counts": {func(b *policyv1.PodDisruptionBudget) { b.Status.DisruptedPods = map[string]metav1.Time{"web-0": {}} }, 1},
-		"the controller succeeded": {func(b *policyv1.PodDisruptionBudget) {
-			b.Status.Conditions = []metav1.Condition{{Type: policyv1.DisruptionAllowedCondition, Reason: policyv1.SufficientPodsReason}}
-		}, 2},
 		"a selector of expressions": {func(b *policyv1.PodDisruptionBudget) {
 			b.Spec.Selector = &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "app", Operator: metav1.LabelSelectorOpExists}}}
 		}, 2},
@@ -236,7 +235,8 @@ func TestStable(t *testing.T) {
 		t.Error("the budgets are new although nothing has changed")
 	}
 	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.ResourceVersion = "2" })
-	if old, latest := before.Get(nameOf(w.pdb)).PDB, w.Budgets().Get(nameOf(w.pdb)).PDB; old.ResourceVersion != "" || latest.ResourceVersion != "2" || latest.Spec != w.pdb.Spec {
+	latest := w.Budgets().Get(nameOf(w.pdb)).PDB
+	if old := before.Get(nameOf(w.pdb)).PDB; old.ResourceVersion != "" || latest.ResourceVersion != "2" || latest.Spec != w.pdb.Spec {
 		t.Errorf("after an update the earlier budgets have %v, and the latest have %v", old, latest)
 	}
 }
@@ -330,7 +330,10 @@ func TestLive(t *testing.T) {
 		}
 	}
 	violations("as decided", 2, 0)
+	_, _ = r.Start(victims[1])
 	violations("a drain has taken one", 1, 1)
+	w.evict(r, 0, Evicted)
+	violations("the status shows the first eviction", 1, 0)
 	w.Reserve(w.pod[2:3], false)
 	violations("another decision has taken one", 2, 1)
 }
@@ -486,5 +489,43 @@ func TestScaleOverTime(t *testing.T) {
 	w.changePDB(func(b *policyv1.PodDisruptionBudget) { b.Name, b.Spec.MinAvailable = "other", nil })
 	if w.Budgets(); len(w.scales) > 0 {
 		t.Errorf("the scale of a deleted PDB is kept: %v", w.scales)
+	}
+}
+
+// The name of a case lists what happens to one victim, which the reservation names twice.
+func TestProgressOfAReservation(t *testing.T) {
+	type progress struct{ evicts, settled bool }
+	for steps, want := range map[string]progress{
+		"reserve":                     {true, false},
+		"reserve cancel":              {false, true},
+		"reserve start cancel":        {true, false},
+		"reserve start succeed":       {true, true},
+		"terminate reserve start":     {true, true},
+		"replace reserve":             {true, true},
+		"reserve replace start":       {true, true},
+		"reserve start replace doubt": {false, true},
+	} {
+		t.Run(steps, func(t *testing.T) {
+			w := newWorld(t)
+			victim := w.pod[0]
+			var r *Reservation
+			for step := range strings.FieldsSeq(steps) {
+				map[string]func(){
+					"reserve":   func() { r = w.reserve(victim, victim) },
+					"start":     func() { _, _ = r.Start(victim) },
+					"cancel":    func() { r.Cancel() },
+					"succeed":   func() { r.Finish(victim, Evicted) },
+					"doubt":     func() { r.Finish(victim, Unknown) },
+					"terminate": func() { terminate(victim) },
+					"replace":   func() { w.changePod(0, replace) },
+				}[step]()
+			}
+			if got := (progress{r.Evicts(victim.UID), r.Settled()}); got != want {
+				t.Errorf("the reservation has %+v, want %+v", got, want)
+			}
+			if !want.evicts {
+				w.want("released", 2)
+			}
+		})
 	}
 }
