@@ -100,6 +100,9 @@ func TestErrorsNameObjectAndField(t *testing.T) {
 			if err == nil || err.Error() != tc.want {
 				t.Errorf("error %v\nwant  %s", err, tc.want)
 			}
+			if joined, ok := err.(interface{ Unwrap() []error }); !ok || len(joined.Unwrap()) != len(tc.objects.Nodes)+len(tc.objects.Pods) {
+				t.Errorf("%#v does not join one error for each object", err)
+			}
 		})
 	}
 }

@@ -48,8 +48,16 @@ func TestRequestsByRelease(t *testing.T) {
 		}, []int64{3000, 4000, 4000, 4000, 4000, 9000, 9000}},
 		{"a pod-level status of a resource that the spec does not name", func(p *v1.Pod) {
 			p.Spec.Resources = &v1.ResourceRequirements{Requests: list("memory", "1Gi")}
-			podStatus(p, "1")
-		}, []int64{2000, 2000, 2000, 2000, 2000, 1000, 1000}},
+			p.Spec.Overhead, p.Status.Resources = list("cpu", "250m"), &v1.ResourceRequirements{Requests: list("cpu", "1")}
+		}, []int64{2250, 2250, 2250, 2250, 2250, 1250, 1000}},
+		{"a pod-level status that has only the allocation", func(p *v1.Pod) {
+			p.Spec.Resources, p.Status.AllocatedResources = &v1.ResourceRequirements{Requests: list("cpu", "2")}, list("cpu", "3")
+		}, []int64{2000, 2000, 2000, 2000, 2000, 2000, 3000}},
+		{"one container shrinks, and another reports no requests", func(p *v1.Pod) {
+			p.Spec.Containers = append(p.Spec.Containers, container("other", "cpu", "1"))
+			p.Status.ContainerStatuses = []v1.ContainerStatus{running("main", "3"), {Name: "other", Resources: &v1.ResourceRequirements{}}}
+			p.Status.ContainerStatuses[0].AllocatedResources = list("cpu", "2")
+		}, []int64{3000, 4000, 4000, 4000, 4000, 4000, 4000}},
 		{"a status below the overhead", func(p *v1.Pod) {
 			p.Spec.Overhead = list("cpu", "250m")
 			p.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Reason: v1.PodReasonInfeasible}}
@@ -156,6 +164,9 @@ func TestConstraints(t *testing.T) {
 	p.Spec.NodeName, want.PodAffinity = "n", nil
 	check()
 	p.Spec.Affinity.NodeAffinity, want.NodeAffinity = nil, nil
+	check()
+	p.Spec.Affinity = &v1.Affinity{PodAffinity: (*v1.PodAffinity)(p.Spec.Affinity.PodAntiAffinity)}
+	want.PodAffinity, want.PodAntiAffinity = want.PodAntiAffinity, nil
 	check()
 	p.Spec.Affinity, p.Spec.TopologySpreadConstraints, want = &v1.Affinity{}, nil, nil
 	check()

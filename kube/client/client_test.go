@@ -106,9 +106,10 @@ func TestEvict(t *testing.T) {
 		{"it terminates already", "delete", metav1.ObjectMeta{Name: "victim", DeletionTimestamp: new(metav1.Unix(1, 0))}, "patch delete get", "", nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			tt.stored.UID += "uid" // Only the successor's differs from the victim's.
 			server := fake.NewClientset(&v1.Pod{ObjectMeta: tt.stored})
 			refuse(server, tt.refused, denial)
-			err := client.Evict(t.Context(), server, &preemption.Pod{Name: "victim"}, urgent)
+			err := client.Evict(t.Context(), server, &preemption.Pod{Name: "victim", UID: "uid"}, urgent)
 			if verbs, patch := requests(server); !errors.Is(err, tt.want) || verbs != tt.verbs || !strings.Contains(patch, tt.patch) {
 				t.Errorf("the requests are %q with the last patch %s, and the error is %v", verbs, patch, err)
 			}
@@ -149,8 +150,8 @@ func TestWatchFailsForAnUnknownReleaseOrAnEndedContext(t *testing.T) {
 	for _, release := range []preemption.Release{99, preemption.ReleaseNewest} {
 		_, err := client.Watch(ctx, fake.NewClientset(), release)
 		_, stableErr := stable.Watch(ctx, fake.NewClientset(), release)
-		if err == nil || stableErr == nil {
-			t.Errorf("%v: the errors are %v and %v, want two", release, err, stableErr)
+		if valid := release != 99; err == nil || stableErr == nil || errors.Is(stableErr, context.Canceled) != valid {
+			t.Errorf("%v: the errors are %v and %v", release, err, stableErr)
 		}
 	}
 }

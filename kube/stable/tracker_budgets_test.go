@@ -164,6 +164,10 @@ func TestKeptBudgetAfterForget(t *testing.T) {
 // The status always allows four evictions. The preemptor stays nominated to n0, so each victim is web-0.
 func TestKeptBudgetFollowsThePods(t *testing.T) {
 	b := newBurst(t, 5, 4)
+	b.pods[0].ResourceVersion = "1" // Its successor will have the same version.
+	b.tracker.Do(func(c *preemption.Cluster) {
+		_ = c.SetBudget(&preemption.PodDisruptionBudget{Name: "without-an-object"})
+	})
 	want := func(when string, allowed int32) {
 		t.Helper()
 		b.tracker.Do(func(c *preemption.Cluster) {

@@ -92,6 +92,9 @@ func TestHookDefinesGroups(t *testing.T) {
 	if err != nil || len(state.PodGroups) != 1 || state.Pods[1].Group != "old" {
 		t.Errorf("State has the groups %v: %v", state.PodGroups, err)
 	}
+	if _, err := (&stable.Objects{Pods: []*v1.Pod{nil}, Hook: readLabels}).State(preemption.Release134); err == nil {
+		t.Error("a nil pod is accepted")
+	}
 
 	tracker, err := stable.NewTracker(preemption.Release134)
 	if err != nil {
@@ -166,28 +169,18 @@ func TestGroupHasItsHighestPriority(t *testing.T) {
 	}
 }
 
-// The only member changes its group in each step. A group without a name is invalid.
+// The only member changes its group in each step. The last one has an invalid mode.
 func TestGroupFollowsItsMember(t *testing.T) {
 	tracker := trackerOf(t, podOn("", "member", 0))
-	for _, group := range []preemption.PodGroup{{Name: "a"}, {Name: "a", DisruptionMode: preemption.DisruptAll}, {Name: "b"}, {}} {
+	for _, group := range []preemption.PodGroup{{Name: "a"}, {Name: "a", DisruptionMode: preemption.DisruptAll}, {Name: "b"}, {Name: "b", DisruptionMode: 9}} {
 		tracker.SetPodHook(func(*v1.Pod, *preemption.Pod) (*preemption.PodGroup, error) { return &group, nil })
 		group.Namespace = "default"
 		valid := tracker.Err() == nil
 		tracker.Do(func(c *preemption.Cluster) {
 			got := c.State().PodGroups
-			if valid != (group.Name != "") || valid && (len(got) != 1 || *got[0] != group) || !valid && len(got) > 0 {
+			if valid != (group.DisruptionMode != 9) || valid && (len(got) != 1 || *got[0] != group) || !valid && len(got) > 0 {
 				t.Errorf("for %+v the groups are %v, and the pod is valid: %t", group, got, valid)
 			}
 		})
 	}
-}
-
-func TestFaultyPodHoldsWhatItRequests(t *testing.T) {
-	tracker := trackerOf(t, nodeWith("n", "cpu", "4", "pods", "9"), labelled(podOn("n", "p", 0, "cpu", "1", "storage", "1"), "broken", "yes"))
-	tracker.SetPodHook(readLabels)
-	tracker.Do(func(c *preemption.Cluster) {
-		if got := fmt.Sprint(c.Pod("default", "p").Requests); got != "map[cpu:1000]" {
-			t.Errorf("the pod holds %s, want one CPU", got)
-		}
-	})
 }

@@ -121,7 +121,10 @@ func TestForgetRefundsManyPodsAtOnce(t *testing.T) {
 	for i := range pods {
 		tracker.OnAdd(podOn("n", fmt.Sprint("worker-", i), 0, "cpu", "1"), false)
 	}
+	custom := &preemption.PodDisruptionBudget{Namespace: "default", Name: "without-an-object", Selector: &preemption.Selector{}}
+	tracker.Do(func(c *preemption.Cluster) { _ = c.SetBudget(custom) })
 	tracker.Forget(preemptForUrgent(t, tracker)[3:]...)
+	tracker.SetPodHook(readLabels) // It converts only the pods again.
 	tracker.Do(func(c *preemption.Cluster) {
 		if pdb := c.DisruptionBudgets()[0]; pdb.Allowed != 7 || len(pdb.Disrupted) != 4 {
 			t.Errorf("the PDB allows %d and lists %v; want 7, and three victims beside the drained pod", pdb.Allowed, pdb.Disrupted)
@@ -175,15 +178,11 @@ func TestADeletedNomineeLosesItsRoom(t *testing.T) {
 }
 
 func TestTheFirstOfEqualDefaultClassesHolds(t *testing.T) {
-	tracker := trackerOf(t, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "new"}})
+	tracker := trackerOf(t, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "new"}}, &schedulingv1.PriorityClass{GlobalDefault: true})
 	for i := range 50 {
-		class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i)}, GlobalDefault: true}
-		if i > 0 {
-			class.PreemptionPolicy = new(v1.PreemptNever)
-		}
-		tracker.OnAdd(class, false)
+		tracker.OnAdd(&schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i)}, GlobalDefault: true, PreemptionPolicy: new(v1.PreemptNever)}, false)
 		if tracker.Pending(v1.DefaultSchedulerName)[0].PreemptionPolicy == preemption.PreemptNever {
-			t.Fatalf("among %d classes the pod has the policy of a later one", i+1)
+			t.Fatalf("the pod has the policy of one of the %d later classes", i+1)
 		}
 	}
 }

@@ -46,8 +46,8 @@ func TestWhichPodsAreUnique(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if pod.Unique != c.want {
-				t.Errorf("controller %q, annotations %v: Unique is %t", kind, c.annotations, pod.Unique)
+			if pinned := stable.Pinned(object); pod.Unique != c.want || pinned != (kind == "DaemonSet" || kind == "Node") {
+				t.Errorf("controller %q, annotations %v: Unique is %t, and Pinned is %t", kind, c.annotations, pod.Unique, pinned)
 			}
 		}
 	}
