@@ -52,7 +52,8 @@ func TestRequests(t *testing.T) {
 		return p
 	}
 	infeasible := v1.PodCondition{Type: v1.PodResizePending, Status: v1.ConditionTrue, Reason: v1.PodReasonInfeasible}
-	deferred := v1.PodCondition{Type: v1.PodResizePending, Status: v1.ConditionTrue, Reason: v1.PodReasonDeferred}
+	withoutPodStatus := resized("n1", infeasible)
+	withoutPodStatus.Spec.Resources = &v1.ResourceRequirements{Requests: list("cpu", "3")}
 
 	for _, tc := range []struct {
 		name string
@@ -69,7 +70,8 @@ func TestRequests(t *testing.T) {
 		},
 		{"a resize under way counts the most of what may be used", resized("n1"), preemption.Resources{"cpu": 2000, "memory": 2 * gi}},
 		{"an infeasible resize counts what is allocated", resized("n1", infeasible), preemption.Resources{"cpu": 1000, "memory": 2 * gi}},
-		{"a deferred resize counts what is desired", resized("n1", deferred), preemption.Resources{"cpu": 2000, "memory": 2 * gi}},
+		{"a deferred resize counts what is desired", resized("n1", v1.PodCondition{Type: v1.PodResizePending, Reason: v1.PodReasonDeferred}), preemption.Resources{"cpu": 2000, "memory": 2 * gi}},
+		{"pod-level requests without a status count although a resize is infeasible", withoutPodStatus, preemption.Resources{"cpu": 3000, "memory": 2 * gi}},
 		{"the most that can be counted", podOn("", "p", 0, "memory", "9223372036854775807"), preemption.Resources{"memory": 1<<63 - 1}},
 		{"a resize of the pod as a whole", resizedAsWhole("n1"), preemption.Resources{"cpu": 3000, "memory": 2 * gi}},
 		{"that of a pending pod counts its spec", resizedAsWhole(""), preemption.Resources{"cpu": 2000, "memory": 1 * gi}},

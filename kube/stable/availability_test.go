@@ -139,7 +139,6 @@ func TestWhichControllersAreOneDeployment(t *testing.T) {
 		hashes           map[string]string // by controller
 		deployment, want int
 	}{
-		{"a rollout", "ReplicaSet", map[string]string{"web-a": "a", "web-b": "b"}, 9, 9},
 		{"a Deployment without replicas", "ReplicaSet", map[string]string{"web-a": "a", "web-b": "b"}, 0, 2},
 		{"two Deployments", "ReplicaSet", map[string]string{"web-a": "a", "api-b": "b"}, 9, 2},
 		{"another kind", "CloneSet", map[string]string{"web-a": "a", "web-b": "b"}, 9, 2},

@@ -165,9 +165,7 @@ func TestKeptBudgetAfterForget(t *testing.T) {
 func TestKeptBudgetFollowsThePods(t *testing.T) {
 	b := newBurst(t, 5, 4)
 	b.pods[0].ResourceVersion = "1" // Its successor will have the same version.
-	b.tracker.Do(func(c *preemption.Cluster) {
-		_ = c.SetBudget(&preemption.PodDisruptionBudget{Name: "without-an-object"})
-	})
+	b.tracker.Do(func(c *preemption.Cluster) { _ = c.SetBudget(&preemption.PodDisruptionBudget{Name: "custom"}) })
 	want := func(when string, allowed int32) {
 		t.Helper()
 		b.tracker.Do(func(c *preemption.Cluster) {

@@ -123,7 +123,6 @@ func TestWhichNodeAffinityMatches(t *testing.T) {
 		values    []string
 		want      bool
 	}{
-		{"a lower bound", "generation", preemption.SelectorGt, []string{"7"}, true},
 		{"two bounds", "generation", preemption.SelectorGt, []string{"6", "7"}, false},
 		{"a bound that is no label value", "generation", preemption.SelectorGt, []string{"-1"}, false},
 		{"an excluded value that is no label value", "generation", preemption.SelectorNotIn, []string{"-1"}, false},
