@@ -1,6 +1,7 @@
 package simulate_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -207,6 +208,36 @@ func TestSampledNomineesSettle(t *testing.T) {
 	}
 }
 
+// report waits for old on n1, where its nomination keeps small out. After a minute it may also use n2, which is cheaper.
+func TestWhichRetriesMoveANomination(t *testing.T) {
+	for name, test := range map[string]struct {
+		sampling  *preemption.Sampling
+		displaced bool
+		want      string
+	}{
+		"without a sample":           {nil, false, "n2"},
+		"with a fixed sample":        {preemption.DefaultSampling(nil), false, "n2"},
+		"with a random sample":       {randomSampling(), false, "n1"},
+		"with that, if it must move": {randomSampling(), true, "n2"},
+	} {
+		w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 2, 1)), deleted(sized("older", "n2", 1, 4))}, "old", "older")
+		w.Now, w.Policy.Evaluator.Sampling = noon, test.sampling
+		w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+			e.Eligible = func(_ *preemption.Pod, _ *preemption.Victim, n *preemption.Node) bool {
+				return n.Name == "n1" || now.Sub(noon) > time.Minute
+			}
+		}
+		enter(&w, false, sized("report", "", 10, 4), sized("small", "", 0, 1))
+		if test.displaced {
+			w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: sized("urgent", "", 100, 2)}}
+		}
+		r := mustRun(t, w)
+		if nominees := r.Cluster().NominatedTo(test.want); len(nominees) != 1 || len(story(r, simulate.Disclaims)) > 0 {
+			t.Errorf("%s: %q, want report to wait on %s", name, story(r, simulate.Preempts, simulate.Disclaims), test.want)
+		}
+	}
+}
+
 // report waits for old, and no event wakes it. Its first sample has only n1, and each later one only n2.
 func TestARetryDrawsANewSample(t *testing.T) {
 	w := stuckWorld(t, 2, []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), sized("batch", "n2", 2, 4)}, "old")
@@ -356,6 +387,28 @@ func TestAnErrorOfARetryEndsTheRun(t *testing.T) {
 		if _, err := simulate.Run(t.Context(), w); !errors.Is(err, fixture.ErrHook) {
 			t.Errorf("gang=%t: the error is %v, want %v", asGang, err, fixture.ErrHook)
 		}
+	}
+}
+
+// The third draw is for the decision on the node where report waits.
+func TestAnErrorOnTheNominatedNodeEndsTheRun(t *testing.T) {
+	draws := 0
+	w := jammedWorld(t, 3, &preemption.Sampling{Min: 1, Offset: func(int) int {
+		draws++
+		return draws
+	}})
+	w.Policy.Evaluator.Extenders = []preemption.Extender{{
+		Name: "broken",
+		Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+			if draws == 3 {
+				return nil, fixture.ErrHook
+			}
+			return all, nil
+		},
+	}}
+	enter(&w, false, sized("report", "", 10, 4))
+	if _, err := simulate.Run(t.Context(), w); !errors.Is(err, fixture.ErrHook) {
+		t.Errorf("the error is %v, want %v", err, fixture.ErrHook)
 	}
 }
 

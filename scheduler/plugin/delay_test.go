@@ -115,18 +115,36 @@ func TestDelaysAreCounted(t *testing.T) {
 	}
 }
 
-// A group needs the whole of n1. old is the victim of its earlier attempt, and young has started since.
-func TestAGroupThatHasEvictedKeepsItsNodeDuringTheDelay(t *testing.T) {
-	for evicted, wantNominees := range map[bool]int{true: 1, false: 0} {
+func TestAGroupThatWaitsForMinRunTimeIsWokenWhenTheDelayEnds(t *testing.T) {
+	inVirtualTime(t, "", func(t *testing.T) {
 		s, member := oldAndYoung(), pod("a", "", 100, 4000, 0)
 		s.args.PreemptionDelay, s.features.EnableGenericWorkload = "2m", true
+		b := newPolicyBench(t, s)
+		if status := b.scheduleGang(member); !status.IsRejected() {
+			t.Fatalf("%v, want no nomination yet", status)
+		}
+		time.Sleep(118 * time.Second)
+		b.wantNotActivated()
+		b.wantActivated("a")
+		if status := b.scheduleGang(member); len(b.nominated["n1"]) != 1 {
+			t.Errorf("%v, want it to wait on n1", status)
+		}
+	})
+}
+
+// A group needs the whole of n1, and is nominated to it. It gives that up, unless old is the victim of its earlier attempt.
+func TestAGroupThatHasEvictedKeepsItsNodeDuringTheDelay(t *testing.T) {
+	for evicted, node := range map[bool]string{true: "n1", false: ""} {
+		s, member := oldAndYoung(), pod("a", "", 100, 4000, 0)
+		s.args.PreemptionDelay, s.features.EnableGenericWorkload = "2m", true
+		member.Status.NominatedNodeName = "n1"
 		if evicted {
-			s.pods[0].DeletionTimestamp, member.Status.NominatedNodeName = new(metav1.Now()), "n1"
+			s.pods[0].DeletionTimestamp = new(metav1.Now())
 			s.pods[0].Status.Conditions = []v1.PodCondition{{Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonPreemptionByScheduler}}
 		}
 		b := newPolicyBench(t, s)
-		if status := b.scheduleGang(member); len(b.nominated["n1"]) != wantNominees || !strings.Contains(status.Message(), "minRunTime") {
-			t.Errorf("evicted=%t: %v, with %d nominees; want %d", evicted, status, len(b.nominated["n1"]), wantNominees)
+		if status := b.scheduleGang(member); len(b.nominated[node]) != 1 || !strings.Contains(status.Message(), "minRunTime") {
+			t.Errorf("evicted=%t: %v, want its nomination set to %q", evicted, status, node)
 		}
 	}
 }

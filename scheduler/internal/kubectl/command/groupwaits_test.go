@@ -1,6 +1,7 @@
 package command
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -108,30 +109,43 @@ func TestAPlanEndsWithItsNominations(t *testing.T) {
 // The gang waits for its slow victim on a1. Meanwhile infer-0 starts there, and takes the only device or volume.
 func TestAPodOutsideTheGroupIsNoCompetingMember(t *testing.T) {
 	for _, k := range claimKinds {
-		t.Run(k.name, func(t *testing.T) {
-			claim, spec := k.claim("infer")
-			onA1 := "nodeSelector: {kubernetes.io/hostname: a1}, "
-			cluster := nodeAtNoon("a1", 8) + k.class + k.offer("a1", 1) + claim + podOrBare("infer-0", "", "", 1000, 4, onA1+spec) +
-				withGrace(10, podOrBare("batch-0", "", "a1", 10, 2, "")) + withGrace(20, podOrBare("batch-1", "", "a1", 10, 2, "")) +
-				withGrace(60, podOrBare("batch-2", "", "a1", 10, 4, ""))
-			b1 := nodeAtNoon("b1", 4) + k.offer("b1", 1)
-			members := func(count int) string {
-				return strings.ReplaceAll(k.pods(count), "requests: {cpu: 1}", "requests: {cpu: 4}")
+		for _, release := range []string{"v1.37.1", "v1.38.0"} {
+			for _, grace := range []int{10, 20} { // with 10, the gang has a cycle before infer-0 starts
+				t.Run(fmt.Sprint(k.name, "/", release, "/", grace), func(t *testing.T) { checkOutsider(t, k, release, grace) })
 			}
-			busyB1 := b1 + podOrBare("report-0", "", "b1", 20, 4, "")
-			launcher := trainPods(0, onA1, "train-9")
-			silent := []commandCase{
-				{"one member", cluster + busyB1 + gangWithMinimum(1) + members(1), "", "simulate", ExitYes, "compete"},
-				{"a launcher without claims", cluster + busyB1 + gangOfTwo + members(1) + launcher, "", "simulate", ExitYes, "compete"},
-				{"a member on each node", cluster + busyB1 + gangOfTwo + members(2), "", "simulate", ExitNo, "compete"},
-				{"the other member has started", cluster + b1 + gangWithMinimum(1) + members(2), "", "simulate", ExitNo, "compete"},
-			}
-			runSilentCases(t, silent)
-			runCases(t, []commandCase{
-				{"two members count on it", cluster + gangOfTwo + membersWithClaims(k, 2), "", "simulate", ExitNo, "compete for " + k.name},
-			})
+		}
+	}
+}
+
+func checkOutsider(t *testing.T, k claimKind, release string, grace int) {
+	const onA1 = "nodeSelector: {kubernetes.io/hostname: a1}, "
+	claim, spec := k.claim("infer")
+	with := func(more string) string {
+		cluster := nodeAtNoon("a1", 8) + k.class + k.offer("a1", 1) + claim + podOrBare("infer-0", "", "", 1000, 4, onA1+spec) +
+			withGrace(grace, podOrBare("batch-0", "", "a1", 10, 2, "")) + withGrace(20, podOrBare("batch-1", "", "a1", 10, 2, "")) +
+			withGrace(60, podOrBare("batch-2", "", "a1", 10, 4, ""))
+		return strings.ReplaceAll(cluster+more, "v1.37.1", release)
+	}
+	members := func(count int) string {
+		return strings.ReplaceAll(k.pods(count), "requests: {cpu: 1}", "requests: {cpu: 4}")
+	}
+	b1 := nodeAtNoon("b1", 4) + k.offer("b1", 1)
+	busyB1, launcher := b1+podOrBare("report-0", "", "b1", 20, 4, ""), trainPods(0, onA1, "train-9")
+	runSilentCases(t, []commandCase{
+		{"one member", with(busyB1 + gangWithMinimum(1) + members(1)), "", "simulate", ExitYes, "compete"},
+		{"a launcher without claims waits", with(busyB1 + gangOfTwo + members(1) + launcher), "", "simulate", ExitYes, "compete"},
+		{"a launcher without claims starts", with(busyB1 + gangWithMinimum(1) + members(1) + launcher), "", "simulate", ExitYes, "compete"},
+		{"a member on each node", with(busyB1 + gangOfTwo + members(2)), "", "simulate", ExitNo, "compete"},
+		{"the other member started before the plan", with(b1 + basicGroup + members(2)), "", "simulate", ExitNo, "compete"},
+	})
+	if grace == 10 { // only a cycle in between shows that the other member has not taken it
+		runSilentCases(t, []commandCase{
+			{"the other member starts with the plan", with(b1 + gangWithMinimum(1) + members(2)), "", "simulate", ExitNo, "compete"},
 		})
 	}
+	runCases(t, []commandCase{
+		{"two members count on it", with(gangOfTwo + membersWithClaims(k, 2)), "", "simulate", ExitNo, "compete for " + k.name},
+	})
 }
 
 // Both nodes reach the only volume. The plan has one member on each, and the first to start takes it.
