@@ -57,8 +57,8 @@ type cluster struct {
 	onVersion atomic.Pointer[func(w http.ResponseWriter)]
 }
 
-func startCluster(t *testing.T) *cluster {
-	c := &cluster{Plane: controlplane.Start(t), t: t}
+func startCluster(t *testing.T, apiServerFlags ...string) *cluster {
+	c := &cluster{Plane: controlplane.Start(t, apiServerFlags...), t: t}
 	config, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig)
 	c.check(err)
 	config.QPS = -1
