@@ -35,8 +35,8 @@ func holder(s *situation.Situation, pod *preemption.Pod, n *preemption.NodeRepor
 	if len(holders) == 0 || !strings.Contains(n.Status.Message(), "cannot allocate all claims") {
 		return ""
 	}
-	return fmt.Sprintf("devices of node %s are held by %s, and preemption never evicts a pod for a claimed device",
-		n.Node.Name, someOf(holders))
+	return fmt.Sprintf("devices of node %s are held by %s, and preemption never evicts a pod for a claimed device "+
+		"unless the profile has PreemptibleDevices", n.Node.Name, someOf(holders))
 }
 
 const jobsStay = "the answer assumes that Jobs start together and never finish: " +
