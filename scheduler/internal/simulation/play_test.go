@@ -23,6 +23,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 
+	"example.com/preemption/scheduler/devices"
 	"example.com/preemption/scheduler/plugin"
 )
 
@@ -82,6 +83,9 @@ func stage(t *testing.T, kind trouble, seed uint64, profile config.KubeScheduler
 				t.Error(err)
 			}
 		}()
+		if kind.gpus != noGPUs {
+			p.useGPUs(kind.gpus)
+		}
 		p.locked(func() { populate(p) })
 		time.Sleep(2 * startTime)
 		go p.keepScheduling(ctx, t)
@@ -161,6 +165,7 @@ func (p *play) populate(random *rand.Rand) {
 func (p *play) addOldPod(w *workload, n *node, age time.Duration) {
 	name := p.addPod(w)
 	p.note(name, "runs on "+n.name)
+	p.allocateForOldPod(p.pods[name], n)
 	p.updatePod(name, func(pod *v1.Pod) {
 		pod.Spec.NodeName, pod.Status.Phase, pod.Status.StartTime = n.name, v1.PodRunning, &metav1.Time{Time: now().Add(-age)}
 		pod.CreationTimestamp = *pod.Status.StartTime
@@ -185,8 +190,8 @@ func (p *play) addPreemptor(i int, random *rand.Rand) {
 
 // keepScheduling runs the scheduler, and a new one after each crash, until the context ends.
 func (p *play) keepScheduling(ctx context.Context, t *testing.T) {
-	recorder := func(string) events.EventRecorderLogger { return &events.FakeRecorder{} }
-	registry := frameworkruntime.Registry{plugin.Name: plugin.New(plugin.Name), firstFit{}.Name(): newFirstFit,
+	recorderOf := func(string) events.EventRecorderLogger { return recorder{p.cluster} }
+	registry := frameworkruntime.Registry{plugin.Name: plugin.New(plugin.Name), devices.Name: devices.New, firstFit{}.Name(): newFirstFit,
 		slowCycles{}.Name(): p.newSlowCycles}
 	for ctx.Err() == nil {
 		process, crash := context.WithCancel(ctx)
@@ -194,7 +199,7 @@ func (p *play) keepScheduling(ctx context.Context, t *testing.T) {
 		p.locked(func() { p.restart = crash })
 		c := &client{p.informed, p, process, crash}
 		informers := scheduler.NewInformerFactory(c, 0, nil)
-		s, err := scheduler.New(process, c, informers, nil, recorder, scheduler.WithProfiles(append(p.moreProfiles, p.profile)...), scheduler.WithParallelism(4),
+		s, err := scheduler.New(process, c, informers, nil, recorderOf, scheduler.WithProfiles(append(p.moreProfiles, p.profile)...), scheduler.WithParallelism(int32(*workers)),
 			scheduler.WithFrameworkOutOfTreeRegistry(registry), scheduler.WithExtenders(p.extender.configuration()...))
 		if err != nil {
 			t.Error(err)

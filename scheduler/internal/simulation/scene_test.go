@@ -21,7 +21,7 @@ const (
 	never     = 9999.0
 )
 
-func profileWith(t *testing.T, args string) config.KubeSchedulerProfile {
+func profileWith(t testing.TB, args string) config.KubeSchedulerProfile {
 	stock, own := trouble{}.profiles(t)
 	if args == stockArgs {
 		return stock
