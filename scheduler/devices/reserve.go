@@ -1,0 +1,63 @@
+package devices
+
+import (
+	"context"
+
+	v1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	fwk "k8s.io/kube-scheduler/framework"
+
+	"example.com/preemption/scheduler/internal/dra"
+)
+
+// Reserve has DynamicResources choose again if some of the node's devices are kept for nominees.
+func (p *plugin) Reserve(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, name string) *fwk.Status {
+	s := stateOf(cycle)
+	if s == nil {
+		return p.DynamicResources.Reserve(ctx, cycle, pod, name)
+	}
+	node, err := p.handle.SnapshotSharedLister().NodeInfos().Get(name)
+	if err != nil {
+		return fwk.AsStatus(err)
+	}
+	if dra.IsDryRun(ctx) { // it is that of a group, whose next member has to know about this one
+		run, err := s.dryRun()
+		if err == nil {
+			run.promiseOnce.Do(func() { run.inventory.promise(ctx, node.Node(), pod) })
+		}
+		return fwk.AsStatus(err)
+	}
+	// A group's member is reserved a second time before it is bound, with the same devices.
+	if kept, found := s.kept.LoadAndDelete(name); found {
+		if err := p.chooseWithout(ctx, cycle, pod, node, kept.([]device)); err != nil {
+			return fwk.AsStatus(err)
+		}
+	}
+	return p.DynamicResources.Reserve(ctx, cycle, pod, name)
+}
+
+// chooseWithout repeats the filtering of DynamicResources for one node, while some devices seem to be allocated.
+func (p *plugin) chooseWithout(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo, kept []device) error {
+	// Only under this name does the tracker accept a claim that exists in memory alone.
+	claim := &resourcev1.ResourceClaim{ObjectMeta: metav1.ObjectMeta{Name: "<extended-resources>", UID: Name}}
+	claim.Status.Allocation = &resourcev1.AllocationResult{}
+	for _, d := range kept {
+		claim.Status.Allocation.Devices.Results = append(claim.Status.Allocation.Devices.Results, *d)
+	}
+	tracker := p.handle.SharedDRAManager().ResourceClaims()
+	if err := tracker.SignalClaimPendingAllocation(claim.UID, claim); err != nil {
+		return err
+	}
+	defer tracker.MaybeRemoveClaimPendingAllocation(claim.UID, true)
+	if _, status := p.DynamicResources.PreFilter(ctx, cycle, pod, nil); !status.IsSuccess() {
+		return status.AsError()
+	}
+	return p.DynamicResources.Filter(ctx, cycle, pod, node).AsError()
+}
+
+func (p *plugin) Unreserve(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node string) {
+	if !dra.IsDryRun(ctx) {
+		p.DynamicResources.Unreserve(ctx, cycle, pod, node)
+	}
+}
