@@ -11,6 +11,24 @@ import (
 	"example.com/preemption/simulate"
 )
 
+// web needs a node with another pod of its app. Its first cycle counts only first, whose node is full. Then second is nominated
+// to n2, and nothing wakes web. The results are model-labelled.
+func TestAPodThatCountsNomineesIsTriedAgain(t *testing.T) {
+	app := map[string]string{"app": "web"}
+	first, second, web := onlyOn("n1", sized("first", "", 100, 4)), sized("second", "", 100, 2), sized("web", "", 10, 2)
+	first.Labels, second.Labels, web.Labels = app, app, app
+	web.Constraints = &preemption.Constraints{PodAffinity: []preemption.PodAffinityTerm{{TopologyKey: "name", Selector: &preemption.Selector{MatchLabels: app}}}}
+	pods := []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), deleted(sized("older", "n2", 1, 2)), sized("batch", "n2", 2, 2)}
+	w := stuckWorld(t, 2, pods, "old", "older")
+	w.Policy.Evaluator.CountNominees = true
+	enter(&w, false, first, web)
+	w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: second}}
+	want := []string{"5m0s batch is evicted from n2 for web, with 30s to go"}
+	if got := story(mustRun(t, w), simulate.Evicted); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 // This is the price of CountNominees that docs/policies.md states. The results are model-labelled.
 func TestCountNomineesEvictsBesideAnEmptyNode(t *testing.T) {
 	node := func(name, zone string, cpu int64) *preemption.Node {

@@ -171,15 +171,19 @@ func (r *run) evaluator(p *preemption.Pod, at time.Duration) (e preemption.Evalu
 	return e
 }
 
-// nextEvaluator is that of the next retry of a nominated pod or gang. The mere passing of time wakes no other.
-func (r *run) nextEvaluator(pods ...*preemption.Pod) preemption.Evaluator {
-	at := r.lastCycle[pods[0].Name]
-	for _, n := range r.Cluster().Nodes() {
-		for at <= r.At && slices.Contains(r.Cluster().NominatedTo(n.Name), pods[0]) {
-			at += 5 * time.Minute
-		}
+// evaluators returns that of the next retry of a pod. Without a nomination it adds that of its last cycle, because such a pod
+// is not tried again only because time has passed.
+func (r *run) evaluators(p *preemption.Pod) []preemption.Evaluator {
+	next := r.lastCycle[p.Name]
+	for next <= r.At {
+		next += 5 * time.Minute
 	}
-	return r.evaluator(pods[0], at)
+	list := []preemption.Evaluator{r.evaluator(p, next)}
+	isNominee := func(n *preemption.Node) bool { return slices.Contains(r.Cluster().NominatedTo(n.Name), p) }
+	if !slices.ContainsFunc(r.Cluster().Nodes(), isNominee) {
+		list = append(list, r.evaluator(p, r.lastCycle[p.Name]))
+	}
+	return list
 }
 
 // restless asks the library about all that is pending at the end, and names what would start or evict.
@@ -193,7 +197,8 @@ func (r *run) restless(t *testing.T) (names []string) {
 		}
 	}
 	for _, p := range pending[""] {
-		if r.actsWithEverySample(t, p) {
+		rests := func(e preemption.Evaluator) bool { return r.restsWithSomeSample(t, e, p) }
+		if !slices.ContainsFunc(r.evaluators(p), rests) {
 			names = append(names, p.Name)
 		}
 	}
@@ -206,12 +211,14 @@ func (r *run) restless(t *testing.T) (names []string) {
 			continue
 		}
 		slices.SortFunc(rest.Members, func(a, b *preemption.Pod) int { return strings.Compare(a.Name, b.Name) })
-		e := r.nextEvaluator(rest.Members...)
-		plan, err := e.PreemptGroup(t.Context(), r.Cluster(), rest, preemption.GivenPlacement{})
-		if err != nil {
-			t.Fatal(err)
+		rests := func(e preemption.Evaluator) bool {
+			plan, err := e.PreemptGroup(t.Context(), r.Cluster(), rest, preemption.GivenPlacement{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return plan.Outcome != preemption.OutcomeFits && len(plan.Ready)+len(plan.Delete) == 0
 		}
-		if plan.Outcome == preemption.OutcomeFits || len(plan.Ready)+len(plan.Delete) > 0 {
+		if !slices.ContainsFunc(r.evaluators(rest.Members[0]), rests) {
 			names = append(names, "gang "+g.Name)
 		}
 	}
@@ -227,10 +234,9 @@ func (r *run) terminatingMembers(g *preemption.Gang) (count int) {
 	return count
 }
 
-// actsWithEverySample reports whether a pod would start or evict. A simulation draws one sample, which may be any.
-func (r *run) actsWithEverySample(t *testing.T, p *preemption.Pod) bool {
+// restsWithSomeSample reports whether a pod may neither start nor evict. A simulation draws one sample, which may be any.
+func (r *run) restsWithSomeSample(t *testing.T, e preemption.Evaluator, p *preemption.Pod) bool {
 	for offset := range r.Cluster().Nodes() {
-		e := r.nextEvaluator(p)
 		if s := e.Sampling; s != nil && s.Offset != nil {
 			e.Sampling = &preemption.Sampling{Min: s.Min, TiesOnly: s.TiesOnly, Offset: func(int) int { return offset }}
 		}
@@ -239,10 +245,10 @@ func (r *run) actsWithEverySample(t *testing.T, p *preemption.Pod) bool {
 			t.Fatal(err)
 		}
 		if d.Outcome != preemption.OutcomeFits && len(d.Delete) == 0 {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // evictsForEver reports whether a pod evicts another for its anti-affinity or spread, and the replacement is in its way again.

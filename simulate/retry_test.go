@@ -373,6 +373,40 @@ func TestAnIdleRetryLeavesNoTrace(t *testing.T) {
 	}
 }
 
+// The first sample has only n1, which the extender refuses. Then small starts, which wakes nobody.
+func TestAPodWhoseSampleAnExtenderRefusesIsTriedAgain(t *testing.T) {
+	w := stuckWorld(t, 2, []*preemption.Pod{sized("kept", "n1", 1, 3), sized("batch", "n2", 1, 4)})
+	w.Policy.Evaluator = preemption.Evaluator{Sampling: &preemption.Sampling{Min: 1}, Extenders: notOnN1}
+	enter(&w, false, sized("report", "", 10, 4))
+	w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: sized("small", "", 100, 1)}}
+	want := []string{"5m0s batch is evicted from n2 for report, with 30s to go"}
+	if got := story(mustRun(t, w), simulate.Evicted); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestOtherRefusedPodsCostNoFurtherDecision(t *testing.T) {
+	for name, test := range map[string]struct {
+		evaluator   preemption.Evaluator
+		constraints *preemption.Constraints
+	}{
+		"only CountNominees": {preemption.Evaluator{CountNominees: true}, nil},
+		"only constraints":   {preemption.Evaluator{}, &preemption.Constraints{}},
+		"only a sample":      {preemption.Evaluator{Sampling: randomSampling()}, nil},
+		"only an extender":   {preemption.Evaluator{Extenders: notOnN1}, nil},
+	} {
+		w, giant := stuckWorld(t, 1, nil), sized("giant", "", 100, 5)
+		w.Policy.Evaluator, giant.Constraints = test.evaluator, test.constraints
+		enter(&w, false, giant, sized("small", "", 10, 1))
+		asked := 0
+		w.Hooks.Configure = func(*preemption.Evaluator, *preemption.Pod, time.Time) { asked++ }
+		mustRun(t, w)
+		if asked != 2 {
+			t.Errorf("%s: %d decisions, want one for each pod", name, asked)
+		}
+	}
+}
+
 func TestAnErrorOfARetryEndsTheRun(t *testing.T) {
 	for _, asGang := range []bool{false, true} {
 		w := stuckWorld(t, 1, []*preemption.Pod{deleted(sized("old", "n1", 1, 4))}, "old")

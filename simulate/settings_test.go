@@ -68,12 +68,7 @@ var settings = map[string]func(c *crowd) setting{
 		sampling := &preemption.Sampling{Min: oneOf(c, 1, 1, 2, 100), Offset: oneOf(c, nil, inTurn, random, random), TiesOnly: c.IntN(4) == 0}
 		return func(e *preemption.Evaluator, _ time.Time) { e.Sampling = sampling }
 	},
-	"Extenders": always(func(e *preemption.Evaluator) {
-		dropN1 := func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
-			return slices.DeleteFunc(slices.Clone(all), func(c *preemption.Candidate) bool { return c.Node.Name == "n1" }), nil
-		}
-		e.Extenders = []preemption.Extender{{Name: "not-on-n1", Process: dropN1}}
-	}),
+	"Extenders":   always(func(e *preemption.Evaluator) { e.Extenders = notOnN1 }),
 	"Parallelism": always(func(e *preemption.Evaluator) { e.Parallelism = 2 }),
 	"Statuses": always(func(e *preemption.Evaluator) {
 		e.Statuses = func(n *preemption.Node) (preemption.Status, bool) { return unresolvableIf(true), n.Name == "n2" }
@@ -89,6 +84,13 @@ var settings = map[string]func(c *crowd) setting{
 	},
 	"CountNominees": always(func(e *preemption.Evaluator) { e.CountNominees = true }),
 }
+
+var notOnN1 = []preemption.Extender{{
+	Name: "not-on-n1",
+	Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+		return slices.DeleteFunc(slices.Clone(all), func(c *preemption.Candidate) bool { return c.Node.Name == "n1" }), nil
+	},
+}}
 
 // always is for a field that has only one value here.
 func always(set func(*preemption.Evaluator)) func(*crowd) setting {
