@@ -176,6 +176,8 @@ func TestKeptBudgetFollowsThePods(t *testing.T) {
 	}
 	victims := b.decide("api")
 	want("a pod is being evicted", 3)
+	b.tracker.KeepBudgets()
+	want("KeepBudgets is called again", 3)
 	b.tracker.Forget(victims...)
 	want("its eviction has failed", 4)
 	b.decide("api")

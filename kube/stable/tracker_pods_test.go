@@ -184,3 +184,20 @@ func TestGroupFollowsItsMember(t *testing.T) {
 		})
 	}
 }
+
+// A group's pods must be in one queue, so the first of them is refused until the second has moved too.
+func TestGroupMovesToAnotherQueue(t *testing.T) {
+	tracker := trackerOf(t, nodeWith("n", "pods", "9"), podOn("n", "a", 0), podOn("n", "b", 0))
+	tracker.SetPodHook(func(*v1.Pod, *preemption.Pod) (*preemption.PodGroup, error) {
+		return &preemption.PodGroup{Name: "job", DisruptionMode: preemption.DisruptAll}, nil
+	})
+	for _, queue := range []string{"lab", "ads"} {
+		if err := errors.Join(tracker.SetQueue(&preemption.Queue{Name: queue}), tracker.Err()); err != nil {
+			t.Fatal(err)
+		}
+		tracker.SetQueueOf(stable.QueueByLabel("queue", queue))
+		if err := tracker.Err(); err != nil {
+			t.Errorf("after the move to %s: %v", queue, err)
+		}
+	}
+}

@@ -34,3 +34,16 @@ func TestLargeJobIsCountedOnceUntilItChanges(t *testing.T) {
 	want("the job with a terminating pod", 0)
 	want("a second eviction of as many pods", 1)
 }
+
+// No PDB changes when such a job ends, so nothing would ever release its pods.
+func TestLargeJobWithoutAPDBIsNotRemembered(t *testing.T) {
+	c := &catalog{byKey: map[string][]*v1.Pod{}}
+	for range largeJob {
+		c.addPod("ns", map[string]string{"job": "train"})
+	}
+	budgets := New(c, time.Now).Budgets()
+	budgets.Tally().Try(c.pods)
+	if _, remembered := budgets.jobs.Load(c.pods[0].UID); remembered {
+		t.Error("the job's pods are kept")
+	}
+}
