@@ -58,8 +58,15 @@ func TestBurstsForDevicesBesideTheTwin(t *testing.T) {
 				twin, own := kind, kind
 				twin.gpus, own.gpus = ofNodes, []gpuKind{byClaims, ofClass}[seed%2]
 				c := comparison{t.Name(), playSeed(t, twin, seed, profile), playSeed(t, own, seed, withDevices(profile))}
-				all = append(all, c)
-				if problems := c.problems(kind); len(problems) > 0 {
+				if len(kind.faults) == 0 { // otherwise the two meet different faults, and chance outweighs the difference
+					all = append(all, c)
+				}
+				problems := c.problems(kind)
+				// Under PDBs, chance decides who gets an allowance. There, problems finds a pod that could have started.
+				if !kind.budgets && len(c.own.started) < len(c.stock.started) {
+					problems = append(problems, "fewer preemptors start than in the twin")
+				}
+				if len(problems) > 0 {
 					t.Errorf("%v\n\n%s", problems, c)
 				}
 			})
@@ -67,7 +74,7 @@ func TestBurstsForDevicesBesideTheTwin(t *testing.T) {
 	}
 	twin, own := totalsOf(all)
 	t.Logf("with devices %+v, in the twin %+v", own, twin)
-	if ratio := own.ratioTo(twin); ratio < 0.9 || ratio > 1.1 || own.started < twin.started {
-		t.Error("want the twin's evictions within a tenth, and as many preemptors started")
+	if ratio := own.ratioTo(twin); ratio < 0.9 || ratio > 1.1 {
+		t.Error("want the twin's evictions within a tenth")
 	}
 }
