@@ -6,64 +6,18 @@ import (
 	"fmt"
 	"go/parser"
 	"go/token"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
-	corelisters "k8s.io/client-go/listers/core/v1"
-	"k8s.io/client-go/tools/cache"
-	"k8s.io/dynamic-resource-allocation/cel"
-	"k8s.io/dynamic-resource-allocation/structured"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
 )
-
-type oneClass struct{}
-
-func (oneClass) List() ([]*resourcev1.DeviceClass, error)    { return nil, nil }
-func (oneClass) Get(string) (*resourcev1.DeviceClass, error) { return &resourcev1.DeviceClass{}, nil }
-
-// fullCluster begins with the pending members of a gang. The priorities of the other pods rise from each to the next.
-func fullCluster(nodes, gpus, members int, need int64) (objects kube.Objects, x *inventory) {
-	var allSlices []*resourcev1.ResourceSlice
-	var claims []*resourcev1.ResourceClaim
-	addPod := func(name string, spec v1.PodSpec, count int64) *resourcev1.ResourceClaim {
-		spec.ResourceClaims = []v1.PodResourceClaim{{ResourceClaimName: &name}}
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ml", Name: name, UID: types.UID(name)}, Spec: spec}
-		claim := claimOf(resourcev1.DeviceRequest{Name: "gpu", Exactly: &resourcev1.ExactDeviceRequest{
-			DeviceClassName: "gpu", AllocationMode: resourcev1.DeviceAllocationModeExactCount, Count: count}})
-		claim.Namespace, claim.Name, claim.OwnerReferences = "ml", name, []metav1.OwnerReference{{UID: pod.UID, Controller: new(true)}}
-		objects.Pods, claims = append(objects.Pods, pod), append(claims, claim)
-		return claim
-	}
-	for i := range members {
-		addPod(fmt.Sprint("train-", i), v1.PodSpec{Priority: new(int32(1000)), SchedulingGroup: &v1.PodSchedulingGroup{PodGroupName: new("train")}}, need)
-	}
-	for n := range nodes {
-		node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("n", n)}, Status: v1.NodeStatus{Allocatable: v1.ResourceList{"pods": resource.MustParse("110")}}}
-		slice := &resourcev1.ResourceSlice{Spec: resourcev1.ResourceSliceSpec{NodeName: &node.Name, Pool: resourcev1.ResourcePool{Name: node.Name, ResourceSliceCount: 1}}}
-		for i := range gpus {
-			name := fmt.Sprint(node.Name, "-", i)
-			slice.Spec.Devices = append(slice.Spec.Devices, resourcev1.Device{Name: name})
-			addPod(name, v1.PodSpec{NodeName: node.Name, Priority: new(int32((n*gpus + i) % 100))}, 1).Status = resourcev1.ResourceClaimStatus{
-				ReservedFor: []resourcev1.ResourceClaimConsumerReference{{Resource: "pods", Name: name}},
-				Allocation:  &resourcev1.AllocationResult{Devices: resourcev1.DeviceAllocationResult{Results: []resourcev1.DeviceRequestAllocationResult{{Pool: node.Name, Device: name}}}}}
-		}
-		objects.Nodes, allSlices = append(objects.Nodes, node), append(allSlices, slice)
-	}
-	return objects, newInventory(&settings{
-		features: structured.Features{ConsumableCapacity: true}, timeout: 10 * time.Second, selectors: cel.NewCache(10, cel.Features{}), classes: oneClass{},
-		classOf: func(v1.ResourceName) *resourcev1.DeviceClass { return nil },
-		pods:    corelisters.NewPodLister(cache.NewIndexer(cache.MetaNamespaceKeyFunc, nil)),
-	}, allSlices, claims)
-}
 
 func planGang(t testing.TB, objects kube.Objects, x *inventory, members int, withSum bool) func() (victims int) {
 	state, err := objects.State(preemption.Release137)
@@ -81,12 +35,28 @@ func planGang(t testing.TB, objects kube.Objects, x *inventory, members int, wit
 	}
 }
 
-// Three members share the one GPU of a node, once its holder is gone.
-func TestTheSumRefusesNoShares(t *testing.T) {
-	objects, x := fullCluster(1, 1, 3, 1)
-	x.slices["n0"][0].Spec.Devices[0].AllowMultipleAllocations = new(true)
-	if victims := planGang(t, objects, x, 3, true)(); victims != 1 {
-		t.Errorf("%d victims, want 1", victims)
+func TestTheExampleOnOtherClusters(t *testing.T) {
+	type objects = kube.Objects
+	for name, c := range map[string]struct {
+		change  func(*objects, *inventory)
+		victims int
+	}{
+		"whole GPUs":                  {func(*objects, *inventory) {}, 3},
+		"a GPU that can be shared":    {func(_ *objects, x *inventory) { x.slices["n0"][0].Spec.Devices[0].AllowMultipleAllocations = new(true) }, 1},
+		"a member's claim is missing": {func(o *objects, _ *inventory) { o.Pods[0].Spec.ResourceClaims[0].ResourceClaimName = new("absent") }, 0},
+		"three GPUs are free, and the fourth is withdrawn from its pod": {func(o *objects, x *inventory) {
+			o.Pods, x.slices["n0"][0].Spec.Devices = slices.Delete(o.Pods, 3, 6), x.slices["n0"][0].Spec.Devices[:3]
+		}, 0},
+	} {
+		for _, withSum := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, "/", withSum), func(t *testing.T) {
+				o, x := fullCluster(1, 4, 3, 1)
+				c.change(&o, x)
+				if victims := planGang(t, o, x, 3, withSum)(); victims != c.victims {
+					t.Errorf("%d victims, want %d", victims, c.victims)
+				}
+			})
+		}
 	}
 }
 
