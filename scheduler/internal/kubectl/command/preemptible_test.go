@@ -19,7 +19,7 @@ enabled: [{name: PreemptibleDevices, weight: 2}, {name: Preemption}]}}}]}`)
 	gang := gangDoc("train", "") + claimant("train-a", 1, inGroup("train")) + claimant("train-b", 1, inGroup("train"))
 	const warning = "evictions for devices are not predicted"
 	runCases(t, []commandCase{
-		{"a pod", taken + claimant("p", 1, ""), "", "explain p" + profile, 1, warning},
+		{"a pod", taken + claimant("p", 1, ""), "", "explain p" + profile, 1, "held by default/low-a, and this answer does not predict.*" + warning},
 		{"in a simulation", taken + claimant("p", 1, ""), "", "simulate" + profile, 1, warning},
 		{"a gang", taken + gang, "", "explain podgroup train" + profile, 1, warning},
 		{"a member", taken + gang, "", "explain train-a" + profile, 1, warning},

@@ -10,6 +10,7 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/explanation"
+	"example.com/preemption/scheduler/internal/dra"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 	"example.com/preemption/simulate"
 )
@@ -35,8 +36,11 @@ func holder(s *situation.Situation, pod *preemption.Pod, n *preemption.NodeRepor
 	if len(holders) == 0 || !strings.Contains(n.Status.Message(), "cannot allocate all claims") {
 		return ""
 	}
-	return fmt.Sprintf("devices of node %s are held by %s, and preemption never evicts a pod for a claimed device "+
-		"unless the profile has PreemptibleDevices", n.Node.Name, someOf(holders))
+	rule := "preemption never evicts a pod for a claimed device unless the profile has " + dra.PluginName
+	if s.Plugins.PostFiltersWith(dra.PluginName) {
+		rule = "this answer does not predict whether the scheduler evicts for them"
+	}
+	return fmt.Sprintf("devices of node %s are held by %s, and %s", n.Node.Name, someOf(holders), rule)
 }
 
 const jobsStay = "the answer assumes that Jobs start together and never finish: " +
