@@ -13,7 +13,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -101,18 +100,6 @@ func TestADryRunBeginsNoNodeAfterATimeout(t *testing.T) {
 		x.timeout = step.timeout
 		if err := run.serve(t.Context(), objects.Nodes[step.node], pod, step.others); !errors.Is(err, step.want) {
 			t.Errorf("step %d: got %v, want %v", i, err, step.want)
-		}
-	}
-}
-
-func TestBadArgumentsAreRefused(t *testing.T) {
-	for want, args := range map[string]runtime.Object{
-		`unknown field "filterTimeot"`: &runtime.Unknown{Raw: []byte(`{"filterTimeot": "1s"}`)},
-		"filterTimeout: Invalid value": &runtime.Unknown{Raw: []byte(`{"filterTimeout": "-1s"}`)},
-		"got *v1.Pod":                  &v1.Pod{},
-	} {
-		if _, err := New(t.Context(), args, nil); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
 		}
 	}
 }

@@ -77,6 +77,14 @@ func TestWhoIsNotDelayed(t *testing.T) {
 	}
 }
 
+func TestAPodThatNeverPreemptsIsNotDelayed(t *testing.T) {
+	p := urgent("new")
+	p.Spec.PreemptionPolicy = new(v1.PreemptNever)
+	if _, status := newPolicyBench(t, delaying()).schedule(p); !strings.Contains(status.Message(), "preemptionPolicy=Never") {
+		t.Errorf("got %v, want its policy as the reason", status)
+	}
+}
+
 func TestWhenTheDelayEnds(t *testing.T) {
 	refused := func(reason string, ago time.Duration) func(*setup, *v1.Pod) {
 		return func(_ *setup, p *v1.Pod) {
@@ -91,8 +99,11 @@ func TestWhenTheDelayEnds(t *testing.T) {
 		"another leader has refused it": {refused(v1.PodReasonUnschedulable, time.Minute), "00:01:00"},
 		"by a clock that is ahead":      {refused(v1.PodReasonUnschedulable, -time.Hour), "00:02:00"},
 		"it was behind a gate":          {refused(v1.PodReasonSchedulingGated, time.Hour), "00:02:00"},
-		"just below the exemption":      {func(s *setup, _ *v1.Pod) { s.args.SkipDelayFromPriority = new(int32(101)) }, "00:02:00"},
-		"its victim terminates slowly":  {func(s *setup, _ *v1.Pod) { s.pods[0] = endingIn(time.Hour, s.pods[0]) }, "00:02:00"},
+		"its condition has no time": {func(_ *setup, p *v1.Pod) {
+			p.Status.Conditions = []v1.PodCondition{{Type: v1.PodScheduled, Reason: v1.PodReasonUnschedulable}}
+		}, "00:02:00"},
+		"just below the exemption":     {func(s *setup, _ *v1.Pod) { s.args.SkipDelayFromPriority = new(int32(101)) }, "00:02:00"},
+		"its victim terminates slowly": {func(s *setup, _ *v1.Pod) { s.pods[0] = endingIn(time.Hour, s.pods[0]) }, "00:02:00"},
 		"too slowly for waitForTerminating": {func(s *setup, _ *v1.Pod) {
 			s.args.WaitForTerminating, s.pods[0] = "1m", endingIn(61*time.Second, s.pods[0])
 		}, "00:02:00"},
