@@ -63,6 +63,7 @@ func TestFormsOfDumps(t *testing.T) {
 			"appended":            a + b,
 			"twice":               a + b + a,
 			"documents":           "---\n" + a + "...\n--- # next\n" + b,
+			"a comment at a mark": a + "---# Source: b.yaml\n" + b,
 			"CRLF":                strings.ReplaceAll(a+b, "\n", "\r\n"),
 			"marks":               byteOrderMark + a + byteOrderMark + b,
 			"UTF-16":              utf16(a, unicode.LittleEndian, unicode.UseBOM) + utf16(b, unicode.LittleEndian, unicode.UseBOM),

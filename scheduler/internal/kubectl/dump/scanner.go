@@ -171,8 +171,10 @@ func (s *scanner) appendLine(text []byte) ([]byte, error) {
 	}
 }
 
-// isMarker reports whether the line starts or ends a YAML document.
-func isMarker(line []byte) bool { return startsWithWord(line, "---") || startsWithWord(line, "...") }
+// isMarker reports whether the line starts or ends a YAML document. Unlike YAML, kubectl needs no space before a comment.
+func isMarker(line []byte) bool {
+	return startsWithWord(line, "---") || bytes.HasPrefix(line, []byte("---#")) || startsWithWord(line, "...")
+}
 
 func startsWithWord(line []byte, word string) bool {
 	rest, ok := bytes.CutPrefix(line, []byte(word))
