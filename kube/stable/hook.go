@@ -41,8 +41,7 @@ func groupName(g *preemption.PodGroup) types.NamespacedName {
 	return types.NamespacedName{Namespace: g.Namespace, Name: g.Name}
 }
 
-// SetPodHook applies the hook to the pods known and those to come. It must not call the tracker. If
-// it names groups, call [Tracker.UseCustomGroups] too.
+// SetPodHook applies the hook to the pods known and those to come. It must not call the tracker.
 func (t *Tracker) SetPodHook(hook PodHook) { t.changePods(func() { t.hook = hook }) }
 
 // SetNewerFields sets [Converter.Newer] for the pods known and those to come.
@@ -50,13 +49,13 @@ func (t *Tracker) SetNewerFields(newer func(*v1.Pod) NewerFields) {
 	t.changePods(func() { t.converter.Newer = newer })
 }
 
-// UseCustomGroups sets [preemption.ClusterState.CustomGroups], so that groups count in any release.
+// ImitateKubeScheduler sets [preemption.ClusterState.AsKubeScheduler], for predictions and comparisons.
 // It builds the cluster again, so call it before the first decision.
-func (t *Tracker) UseCustomGroups() error {
+func (t *Tracker) ImitateKubeScheduler() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	state := t.cluster.State()
-	state.CustomGroups = true
+	state.AsKubeScheduler = true
 	cluster, err := preemption.NewCluster(state)
 	if err != nil {
 		return err

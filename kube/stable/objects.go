@@ -29,7 +29,7 @@ type Objects struct {
 	Namespaces []*v1.Namespace
 	// Queues are the tenants, which Kubernetes has no objects for.
 	Queues []*preemption.Queue
-	// Hook, if not nil, completes each pod. Set CustomGroups in the state if it names groups.
+	// Hook, if not nil, completes each pod.
 	Hook PodHook
 	// Newer is that of [Converter].
 	Newer func(*v1.Pod) NewerFields

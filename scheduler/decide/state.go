@@ -119,7 +119,7 @@ func (s *state) build(list []fwk.NodeInfo) error {
 	s.generations = make([]int64, len(list))
 	s.objects.forget()
 
-	in := preemption.ClusterState{Release: preemption.Release137}
+	in := preemption.ClusterState{Release: preemption.Release137, AsKubeScheduler: true}
 	names := make(map[types.NamespacedName]bool)
 	for i, info := range list {
 		s.generations[i] = info.GetGeneration()

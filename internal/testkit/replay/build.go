@@ -22,7 +22,7 @@ var Releases = map[string]preemption.Release{
 // State returns the case's cluster, with its nodes by name, as they were walked
 // when the answers were recorded.
 func State(c *golden.Case, r preemption.Release) (preemption.ClusterState, error) {
-	s := preemption.ClusterState{Release: r}
+	s := preemption.ClusterState{Release: r, AsKubeScheduler: true}
 	for i := range c.Nodes {
 		s.Nodes = append(s.Nodes, node(&c.Nodes[i]))
 	}

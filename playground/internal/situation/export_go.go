@@ -27,7 +27,7 @@ func (s *Situation) Program() (string, error) {
 		put("// %s", strings.ReplaceAll(s.Title, "\n", " "))
 	}
 	put("func main() {")
-	put("cluster, err := preemption.NewCluster(preemption.ClusterState{\nRelease: preemption.Release%s,", strings.ReplaceAll(release.String(), ".", ""))
+	put("cluster, err := preemption.NewCluster(preemption.ClusterState{\nRelease: preemption.Release%s,\nAsKubeScheduler: true,", strings.ReplaceAll(release.String(), ".", ""))
 	put("Nodes: []*preemption.Node{")
 	for i := range s.Nodes {
 		n := &s.Nodes[i]

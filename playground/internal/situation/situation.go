@@ -129,7 +129,7 @@ func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) 
 		errs = append(errs, fmt.Errorf("%d nodes and %d pods are more than the page shows: at most %d and %d",
 			len(s.Nodes), len(s.Pods)+len(s.Pending), mostNodes, mostPods))
 	}
-	state := preemption.ClusterState{Release: release}
+	state := preemption.ClusterState{Release: release, AsKubeScheduler: true}
 	for i := range s.Nodes {
 		state.Nodes = append(state.Nodes, s.Nodes[i].node())
 	}

@@ -1,0 +1,107 @@
+package preemption
+
+import "slices"
+
+// A cluster is compiled under one set of rules, but two kinds of decision need another. [BudgetsRespected] reads PDBs as the
+// Eviction API does, even with AsKubeScheduler, and a [Contrast] needs kube-scheduler's rules. This file makes the clone
+// for such a decision, if the rules could change its answer.
+
+// readingPDBsFor returns the cluster on which to decide under a policy.
+func (c *Cluster) readingPDBsFor(policy BudgetPolicy) *Cluster {
+	if policy != BudgetsRespected || c.selectorRelease.rules().emptySelectorMatches {
+		return c
+	}
+	disputed := c.disputedBudgets()
+	if len(disputed) == 0 {
+		return c
+	}
+	k := c.Clone()
+	k.readSelectorsAs(ReleaseNewest, disputed)
+	return k
+}
+
+// forContrast returns a cluster on which kube-scheduler's victims are found.
+func (c *Cluster) forContrast() *Cluster {
+	if c.asKubeScheduler {
+		return c
+	}
+	rules := c.release.rules()
+	var disputed []*budgetEntry
+	if !rules.emptySelectorMatches {
+		disputed = c.disputedBudgets()
+	}
+	if len(disputed) == 0 && len(c.inGroup) == 0 && len(c.groups.pod) == 0 && !rules.chargesEveryBudget {
+		return c
+	}
+	k := c.Clone()
+	k.asKubeScheduler = true
+	k.engine.table.SetChargeAll(rules.chargesEveryBudget)
+	k.readSelectorsAs(c.release, disputed)
+	k.followMode()
+	return k
+}
+
+// readSelectorsAs changes the rule for selectors in a clone, given the original's PDBs for which that matters.
+func (c *Cluster) readSelectorsAs(r Release, disputed []*budgetEntry) {
+	c.selectorRelease = r
+	for _, original := range disputed {
+		b := c.budgets.byName[original.key]
+		c.coverAnew(b, b.budget.Selector)
+	}
+}
+
+// disputedBudgets returns the PDBs that cover other pods from 1.38 than before: those with an empty selector, and those that
+// select a pod without labels.
+func (c *Cluster) disputedBudgets() (disputed []*budgetEntry) {
+	for namespace := range c.budgets.byNamespace {
+		lenient := c.budgets.matchingUnlabelled(namespace)
+		if len(lenient) > 0 && !c.hasUnlabelledPod(namespace) {
+			lenient = keep(lenient, func(b *budgetEntry) bool { return b.budget.Selector.empty() })
+		}
+		disputed = append(disputed, lenient...)
+	}
+	slices.SortFunc(disputed, compareOrder)
+	return disputed
+}
+
+func (c *Cluster) hasUnlabelledPod(namespace string) bool {
+	for id := range c.pods.names.Within(namespace) {
+		if e := c.pods.at(id); e.pod != nil && e.home != none && len(e.pod.Labels) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// matchingUnlabelled returns the PDBs of a namespace whose selector matches a pod without labels.
+func (x *budgetIndex) matchingUnlabelled(namespace string) (found []*budgetEntry) {
+	if n := x.byNamespace[namespace]; n != nil {
+		for _, b := range n.others {
+			if b.budget.Selector.Matches(nil) {
+				found = append(found, b)
+			}
+		}
+	}
+	return found
+}
+
+// budgetsThatMayCover is budgetsCovering for a NodeCase whose policy the caller has yet to choose.
+func (c *Cluster) budgetsThatMayCover(victims []*Victim) []*PodDisruptionBudget {
+	entries := c.entriesCovering(victims)
+	if !c.selectorRelease.rules().emptySelectorMatches {
+		for _, v := range victims {
+			entries = append(entries, c.budgets.matchingUnlabelled(v.Pods[0].Namespace)...)
+		}
+	}
+	return inOrderOfCharging(entries)
+}
+
+// budgetsOver returns the PDBs that the eviction of a bound pod is charged to under a policy. It is for updates, and the
+// result is valid until the next one.
+func (c *Cluster) budgetsOver(id int32, policy BudgetPolicy) []*budgetEntry {
+	e := c.pods.at(id)
+	if policy == BudgetsRespected && !c.selectorRelease.rules().emptySelectorMatches {
+		return c.budgets.over(ReleaseNewest, e.pod)
+	}
+	return c.covers.budgets(e.cover)
+}
