@@ -391,9 +391,8 @@ func Example_gang() {
 		{Namespace: "ml", Name: "worker-1", Group: "train", Priority: 100, Requests: gpus},
 	}
 	cluster, err := preemption.NewCluster(preemption.ClusterState{
-		CustomGroups: true, // the groups are your scheduler's own
-		PodGroups:    []*preemption.PodGroup{{Namespace: "ml", Name: "train", Priority: 100, DisruptionMode: preemption.DisruptAll}},
-		Nodes:        []*preemption.Node{{Name: "a", Allocatable: size}, {Name: "b", Allocatable: size}, {Name: "c", Allocatable: size}},
+		PodGroups: []*preemption.PodGroup{{Namespace: "ml", Name: "train", Priority: 100, DisruptionMode: preemption.DisruptAll}},
+		Nodes:     []*preemption.Node{{Name: "a", Allocatable: size}, {Name: "b", Allocatable: size}, {Name: "c", Allocatable: size}},
 		Pods: append([]*preemption.Pod{
 			{Namespace: "ml", Name: "notebook", NodeName: "a", Priority: 10, Requests: gpus},
 			{Namespace: "ml", Name: "report", NodeName: "b", Priority: 20, Requests: gpus},

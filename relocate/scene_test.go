@@ -21,7 +21,7 @@ type scene struct {
 	Job     []pod
 	Rack    bool // the job needs one rack
 	Min     int  // the job's MinCount
-	Plain   bool // the cluster does not have CustomGroups
+	Plain   bool // the cluster has AsKubeScheduler
 
 	Solvable bool
 	Fewest   int
@@ -120,7 +120,7 @@ func (p pod) build() *preemption.Pod {
 }
 
 func (s *scene) state() preemption.ClusterState {
-	state := preemption.ClusterState{CustomGroups: !s.Plain}
+	state := preemption.ClusterState{AsKubeScheduler: s.Plain}
 	for _, n := range s.Nodes {
 		state.Nodes = append(state.Nodes, &preemption.Node{
 			Name: n.Name, Labels: map[string]string{"host": n.Name, "rack": n.Rack, "model": n.Model},

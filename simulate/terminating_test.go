@@ -118,7 +118,7 @@ func TestOtherGangsRestartWhole(t *testing.T) {
 		"kube-scheduler": {victims: 1},
 		"a planner":      {world: func(w *simulate.World) { w.Planner = preemption.BestPlacement{} }},
 		"within":         {world: func(w *simulate.World) { w.Gangs[0].Within = "rack" }},
-		"custom groups":  {state: func(s *preemption.ClusterState) { s.CustomGroups = true }},
+		"custom groups":  {state: func(s *preemption.ClusterState) { s.AsKubeScheduler = false }},
 		"tenants":        {state: func(s *preemption.ClusterState) { s.Queues = []*preemption.Queue{{Name: "team"}} }},
 	} {
 		state := x.state()

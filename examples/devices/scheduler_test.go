@@ -10,8 +10,8 @@ import (
 func withNominee(t *testing.T, nominee *preemption.Pod) *scheduler {
 	nominee.NominatedNode = "node"
 	cluster, err := preemption.NewCluster(preemption.ClusterState{
-		Nodes: []*preemption.Node{newNode("node", machine{{0, 1}})}, CustomGroups: true,
-		Pods: []*preemption.Pod{running("notebook", 50, share(60), 1, 0), nominee},
+		Nodes: []*preemption.Node{newNode("node", machine{{0, 1}})},
+		Pods:  []*preemption.Pod{running("notebook", 50, share(60), 1, 0), nominee},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -17,14 +17,14 @@ func TestCustomGroups(t *testing.T) {
 			(*probe).gangRanksNodes, (*probe).gangListsViolatingFirst, (*probe).gangClearsNominations,
 		} {
 			p := newProbe(t, release)
-			p.state.CustomGroups = true
+			p.state.AsKubeScheduler = false
 			if rule(p) != rule(newProbe(t, preemption.ReleaseNewest)) {
 				t.Errorf("%s: group rule %d is not the newest", release, i)
 			}
 		}
 		for i, rule := range []func(*probe) bool{(*probe).chargesEveryPDB, (*probe).emptySelectorMatches, (*probe).triesSmallNodes} {
 			p := newProbe(t, release)
-			p.state.CustomGroups = true
+			p.state.AsKubeScheduler = false
 			if rule(p) != rule(newProbe(t, release)) {
 				t.Errorf("%s: rule %d is not the release's", release, i)
 			}
@@ -34,7 +34,7 @@ func TestCustomGroups(t *testing.T) {
 
 func TestCustomElasticGroupEnds(t *testing.T) {
 	s := replicas(2)
-	s.Release, s.CustomGroups = preemption.Release134, true
+	s.Release, s.AsKubeScheduler = preemption.Release134, false
 	s.PodGroups = []*preemption.PodGroup{{Name: "g", DisruptionMode: preemption.DisruptAll, MinCount: 2}}
 	s.Pods[0].Group, s.Pods[1].Group = "g", "g"
 	c := fixture.NewCluster(t, s)

@@ -30,7 +30,7 @@ func TestGroupThatLowersItsPodsGetsAWarning(t *testing.T) {
 			t.Run(fmt.Sprint(tc.name, "/", release), func(t *testing.T) {
 				tc.group.Name = "job"
 				c := fixture.NewCluster(t, preemption.ClusterState{
-					Release: release, CustomGroups: tc.custom, Queues: tc.queues, PodGroups: []*preemption.PodGroup{&tc.group},
+					Release: release, AsKubeScheduler: !tc.custom, Queues: tc.queues, PodGroups: []*preemption.PodGroup{&tc.group},
 					CompositePodGroups: []*preemption.CompositePodGroup{{Name: "low"}, {Name: "high", Priority: 5000}},
 					Nodes:              []*preemption.Node{{Name: "a", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
 					Pods:               []*preemption.Pod{{Name: "worker", NodeName: "a", Group: "job", Priority: 5000}},

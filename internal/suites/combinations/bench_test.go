@@ -107,7 +107,7 @@ func BenchmarkBestVictimsByCost(b *testing.B) {
 // marked for all its gang's nodes. A ratio near 4 is linear.
 func BenchmarkWaitingForMoves(b *testing.B) {
 	waiting := func(members int) func() error {
-		s := state{Nodes: manyMachines(members, members), CustomGroups: true}
+		s := state{Nodes: manyMachines(members, members)}
 		var all []string
 		var job []*preemption.Pod
 		for _, n := range s.Nodes {

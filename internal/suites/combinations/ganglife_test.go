@@ -26,7 +26,7 @@ func commitGang(t *testing.T, c *preemption.Cluster, r *preemption.GangResult) {
 
 func TestNewMemberJoinsTheRackOfItsGroup(t *testing.T) {
 	running := inGroup("job", pod("first", "", "b1", 100, gpus(8)))[0]
-	s := state{CustomGroups: true, Nodes: machines("a1", "a2", "b1", "b2"), PodGroups: list(group("job", 0)),
+	s := state{Nodes: machines("a1", "a2", "b1", "b2"), PodGroups: list(group("job", 0)),
 		Pods: list(running, pod("near", "", "b2", 10, gpus(8)))}
 	job := inOneRack(gang("job", 100, pod("second", "", "", 100, gpus(8))))
 	wantDeleted(t, askPlanners(t, byDefault, cluster(t, s), job), "near")
@@ -39,7 +39,7 @@ func TestNewMemberJoinsTheRackOfItsGroup(t *testing.T) {
 // The first gang clears rack b and the second rack a. If the first then took rack a, the second would have
 // to clear rack c too.
 func TestGangTakesTheRackThatItCleared(t *testing.T) {
-	s := state{CustomGroups: true, Nodes: machines("a1", "a2", "a3", "b1", "b2", "c1", "c2", "c3")}
+	s := state{Nodes: machines("a1", "a2", "a3", "b1", "b2", "c1", "c2", "c3")}
 	for _, n := range s.Nodes {
 		p := pod("low-"+n.Name, "", n.Name, map[string]int32{"b": 1, "a": 2, "c": 3}[n.Labels["rack"]], gpus(8))
 		p.Owner = preemption.Owner{}
@@ -56,7 +56,7 @@ func TestGangTakesTheRackThatItCleared(t *testing.T) {
 
 func TestGangTakesTheNodesThatItCleared(t *testing.T) {
 	members := inGroup("job", nominee("w0", "", "a4", 100, gpus(8)), nominee("w1", "", "a3", 100, gpus(8)))
-	s := state{CustomGroups: true, Nodes: machines("a1", "a2", "a3", "a4"), Pods: members}
+	s := state{Nodes: machines("a1", "a2", "a3", "a4"), Pods: members}
 	for _, e := range list(byDefault, packing) {
 		wantNodes(t, e, cluster(t, s), gang("job", 100, members...), "a4 a3")
 	}
@@ -67,7 +67,7 @@ func TestMemberThatIsLeftOutLosesItsNomination(t *testing.T) {
 	job := inOneRack(gang("job", 100, members...))
 	job.MinCount = 1
 	for _, planner := range bothPlanners {
-		c := cluster(t, state{CustomGroups: true, Nodes: machines("a1", "a2", "b1"), Pods: append(slices.Clone(members),
+		c := cluster(t, state{Nodes: machines("a1", "a2", "b1"), Pods: append(slices.Clone(members),
 			pod("top1", "", "a1", 999, gpus(8)), pod("top2", "", "a2", 999, gpus(8)),
 			pod("low", "", "b1", 0, gpus(8)))})
 		r := askGang(t, byDefault, c, job, planner)
@@ -83,7 +83,7 @@ func twoOfThree(more ...string) (state, *preemption.Gang) {
 	slow.GracePeriod = time.Hour
 	job := gang("job", 100, pods(3, "job", "", "", 100, gpus(8))...)
 	job.MinCount = 2
-	return state{CustomGroups: true, Nodes: machines(append(more, "b1", "b2", "b3")...), Pods: list(slow)}, job
+	return state{Nodes: machines(append(more, "b1", "b2", "b3")...), Pods: list(slow)}, job
 }
 
 func sortedNodes(assignments []preemption.Assignment) string {
@@ -151,7 +151,7 @@ func TestSimulatedGangStartsWithItsMinimum(t *testing.T) {
 }
 
 func TestEligibleSeesTheGangsPriority(t *testing.T) {
-	s := state{CustomGroups: true, Nodes: machines("a1"), Pods: pods(2, "low", "", "a1", 50, gpus(4))}
+	s := state{Nodes: machines("a1"), Pods: pods(2, "low", "", "a1", 50, gpus(4))}
 	gap := preemption.Evaluator{Eligible: preemption.PriorityGap(10)}
 	for _, s.Queues = range list(nil, list(queue("unused", nil))) {
 		worker, launcher := pod("worker", "", "", 0, gpus(4)), pod("launcher", "", "", 100, gpus(4))

@@ -22,7 +22,7 @@ func raisedJob(mode preemption.DisruptionMode, groupPriority, podPriority int32)
 func TestGroupRunsAtItsPriority(t *testing.T) {
 	for _, mode := range list(preemption.DisruptAll, preemption.DisruptSingle) {
 		custom, queued := raisedJob(mode, 100, 0), raisedJob(mode, 100, 0)
-		custom.CustomGroups, queued.Queues = true, list(queue("unused", nil))
+		custom.AsKubeScheduler, queued.Queues = false, list(queue("unused", nil))
 		for _, s := range list(custom, queued) {
 			wantNoPlan(t, askEveryWay(t, byDefault, cluster(t, s), pod("equal", "", "", 50, gpus(8))))
 			wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), pod("above", "", "", 100, gpus(8))), "plain")
@@ -37,7 +37,7 @@ func TestGroupRunsAtItsPriority(t *testing.T) {
 
 func TestGroupPriorityOfZeroRaisesNobody(t *testing.T) {
 	s := raisedJob(preemption.DisruptAll, 0, -10)
-	s.CustomGroups = true
+	s.AsKubeScheduler = false
 	wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), pod("low", "", "", -5, gpus(8))), "job")
 }
 
@@ -74,7 +74,7 @@ func TestGangIsNotEvictedByALowerPriority(t *testing.T) {
 		{Arrivals: list(simulate.Arrival{At: time.Minute, Pod: other})},
 		{},
 	} {
-		s := state{CustomGroups: true, Nodes: machines("a1", "a2"), PodGroups: list(group("job", 0))}
+		s := state{Nodes: machines("a1", "a2"), PodGroups: list(group("job", 0))}
 		s.Pods = slices.Repeat(list(running), preemptions)
 		w.Cluster, w.Gangs = cluster(t, s), list(gang("job", 100, pods(2, "job", "", "", 0, gpus(8))...))
 		want(t, "preemptions", len(settle(t, w).Preemptions), preemptions)
@@ -102,7 +102,7 @@ func TestCommitGroupRaisesOnlyThePriorityOfAGroup(t *testing.T) {
 		{name: "a refused gang", before: job(10), ofGang: 100, refused: true, after: job(10)},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			c := cluster(t, state{CustomGroups: !row.plain, Nodes: machines("a"), PodGroups: row.before})
+			c := cluster(t, state{AsKubeScheduler: row.plain, Nodes: machines("a"), PodGroups: row.before})
 			g := gang("job", row.ofGang, pod("member", "", "", row.ofMember, gpus(8)))
 			if row.refused {
 				g.Members[0].Requests = gpus(9)
@@ -122,7 +122,7 @@ func TestCommitGroupRaisesOnlyThePriorityOfAGroup(t *testing.T) {
 func TestPlacerSeesTheGroupPriorityOfANominee(t *testing.T) {
 	for groupPriority, placed := range map[int32]bool{0: true, 100: false} {
 		s := raisedJob(preemption.DisruptAll, groupPriority, 0)
-		s.CustomGroups, s.Pods[0].NodeName, s.Pods[0].NominatedNode = true, "", "a1"
+		s.AsKubeScheduler, s.Pods[0].NodeName, s.Pods[0].NominatedNode = false, "", "a1"
 		nodes, err := preemption.FirstNode(preemption.DefaultFilters()...)(t.Context(), cluster(t, s), gang("new", 50, pod("new", "", "", 50, gpus(8))))
 		if err != nil || (nodes[0] != nil) != placed {
 			t.Errorf("beside a group of priority %d the nodes are %v and the error is %v", groupPriority, nodes, err)

@@ -13,7 +13,7 @@ import (
 // beyondKubeScheduler yields each setting under which a gang's answer need not be kube-scheduler's.
 func beyondKubeScheduler(s state, try func(setting string, e preemption.Evaluator, s state)) {
 	custom, shared := s, s
-	custom.CustomGroups, shared.Queues = true, list(queue("unused", nil))
+	custom.AsKubeScheduler, shared.Queues = false, list(queue("unused", nil))
 	acceptAll := func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
 		return preemption.Status{}
 	}
@@ -98,7 +98,7 @@ func TestGangThatFitsEvictsNobody(t *testing.T) {
 func TestGangThatFitsKeepsOffRefusedAndNominatedNodes(t *testing.T) {
 	for seed := range uint64(testsize.Of(40, 400)) {
 		r := rand.New(rand.NewPCG(seed, 88))
-		s, workers := state{Nodes: manyMachines(list(8, 16, 32, 100)[r.IntN(4)], 8), CustomGroups: true}, 0
+		s, workers := state{Nodes: manyMachines(list(8, 16, 32, 100)[r.IntN(4)], 8)}, 0
 		var refused []string
 		for i, role := range r.Perm(len(s.Nodes)) {
 			switch name := s.Nodes[i].Name; {

@@ -164,7 +164,7 @@ func TestPackCountsOnlyTheNodesThatTheGangCanUse(t *testing.T) {
 		},
 		func(n *preemption.Node) { n.Allocatable[preemption.CPU] = 0 },
 	} {
-		s := state{CustomGroups: true, Nodes: machines("a1", "a2", "a3", "b1", "b2", "b3", "b4")}
+		s := state{Nodes: machines("a1", "a2", "a3", "b1", "b2", "b3", "b4")}
 		spoil(s.Nodes[5])
 		spoil(s.Nodes[6])
 		wantNodes(t, packing, cluster(t, s), inOneRack(gang("job", 0, pods(2, "job", "", "", 0, size(8, 1))...)), "b1 b2")

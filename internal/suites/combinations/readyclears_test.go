@@ -45,7 +45,7 @@ func TestAReadyMemberClearsNoNomination(t *testing.T) {
 		{"SpareLastReplicas", func(q *question) { q.evaluator.SpareLastReplicas = true }, ""},
 		{"Pack", func(q *question) { q.evaluator.Pack = gpu }, ""},
 		{"1.37", func(q *question) { q.state.Release = preemption.Release137 }, ""},
-		{"custom groups", func(q *question) { q.state.CustomGroups = true }, "web"},
+		{"custom groups", func(q *question) { q.state.AsKubeScheduler = false }, "web"},
 		{"tenants", func(q *question) { q.state.Queues = list(queue("unused", nil)) }, "web"},
 	} {
 		t.Run(row.name, func(t *testing.T) {

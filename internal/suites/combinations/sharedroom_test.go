@@ -56,7 +56,7 @@ func TestWhenAPreemptorClearsALowerNomination(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			api, web := pod("api", "", "", 9, gpus(row.apiGPUs)), nominee("web", "", "a1", 5, gpus(4))
-			s := state{Release: row.release, Queues: row.queues, CustomGroups: row.customGroups, Nodes: machines("a1")}
+			s := state{Release: row.release, Queues: row.queues, AsKubeScheduler: !row.customGroups, Nodes: machines("a1")}
 			s.Pods = list(api, web, deleted(time.Minute, pod("old", "", "a1", 1, gpus(8-row.running))), pod("batch", "", "a1", 7, gpus(row.running)))
 			clearedInTenPasses := func(askForAPI func(*preemption.Cluster) []*preemption.Pod) (cleared int) {
 				c := cluster(t, s)
@@ -136,7 +136,7 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 			if row.isStuck {
 				deleted(-time.Hour, large)
 			}
-			s := state{Nodes: machines("a1"), Pods: append(list(api, web, small, large), row.nominees...), CustomGroups: true}
+			s := state{Nodes: machines("a1"), Pods: append(list(api, web, small, large), row.nominees...)}
 			for _, p := range s.Pods {
 				p.Labels = map[string]string{"app": p.Name}
 			}

@@ -32,7 +32,7 @@ func jobWithAStuckPod(queue string) state {
 // that a preemptor is in.
 func everyKindOfCluster(of func(queue string) state) map[string][]state {
 	older, custom, shared := of(""), of(""), of("lab")
-	older.Release, custom.CustomGroups = preemption.Release137, true
+	older.Release, custom.AsKubeScheduler = preemption.Release137, false
 	shared.Queues = list(queue("ads", gpus(24)), queue("lab", nil))
 	return map[string][]state{"": {of(""), older, custom}, "ads": {shared, padded("lab", shared)}}
 }

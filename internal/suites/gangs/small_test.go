@@ -29,7 +29,7 @@ func labelled(key, value string) *preemption.Selector {
 
 func newSmallCase(r *rand.Rand, nodes int) *smallCase {
 	x := &smallCase{gang: workers(1+r.IntN(nodes), 1+r.Int64N(4))}
-	x.state.Release, x.state.CustomGroups = oneOf(r, preemption.Release137, preemption.Release138), oneIn(r, 2)
+	x.state.Release, x.state.AsKubeScheduler = oneOf(r, preemption.Release137, preemption.Release138), !oneIn(r, 2)
 	for i := range nodes {
 		x.addNode(r, i)
 	}

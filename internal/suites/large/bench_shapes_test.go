@@ -41,7 +41,7 @@ func BenchmarkManyShapes(b *testing.B) {
 func borrowedDenseNodes(nodes int) preemption.ClusterState {
 	const cpusOfNode = 192
 	r, tenth := rand.New(rand.NewPCG(25_000_000, 3)), int64(cpusOfNode*nodes/10)
-	state := preemption.ClusterState{CustomGroups: true, Queues: []*preemption.Queue{
+	state := preemption.ClusterState{Queues: []*preemption.Queue{
 		{Name: "ours", Guarantee: preemption.Resources{preemption.CPU: 8 * tenth}},
 		{Name: "a", Guarantee: preemption.Resources{preemption.CPU: tenth}},
 		{Name: "b", Guarantee: preemption.Resources{preemption.CPU: tenth}},

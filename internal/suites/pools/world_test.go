@@ -44,7 +44,7 @@ func gpuNode(pool string, i int) *preemption.Node {
 func newWorld(seed uint64, idle float64) *world {
 	r := rand.New(rand.NewPCG(seed, 1))
 	w := &world{seed: seed, queues: seed%2 == 1, barrier: barrier(seed % uint64(barriers))}
-	w.pool.CustomGroups = r.IntN(2) == 0
+	w.pool.AsKubeScheduler = r.IntN(2) == 1
 	if w.barrier == bySelector {
 		w.selector = map[string]string{"pool": "own"}
 	}

@@ -21,7 +21,7 @@ func TestWhatIsWorthDelaying(t *testing.T) {
 		{"a placeholder", func(x *rollout) { x.batch.Priority = -1 }, false},
 		{"a placeholder and a real victim", func(x *rollout) { x.Pods = append(x.Pods, pod("spare", "spare", -1, "n0")) }, true},
 		{"a pod that runs at its group's priority", func(x *rollout) {
-			x.batch.Priority, x.batch.Group, x.CustomGroups = -1, "job", true
+			x.batch.Priority, x.batch.Group, x.AsKubeScheduler = -1, "job", false
 			x.PodGroups = []*preemption.PodGroup{{Namespace: "shop", Name: "job", Priority: 10}}
 		}, true},
 		{"a placeholder that 1.37 raises to zero", func(x *rollout) { inGroupOf137(x, -1, 0) }, true},

@@ -103,7 +103,7 @@ type racks struct{ *cycles.Site }
 func onRacks(t *testing.T, count int, test func(s racks)) {
 	for _, planner := range planners {
 		t.Run(fmt.Sprintf("%T", planner), func(t *testing.T) {
-			state := preemption.ClusterState{CustomGroups: true, Nodes: nodes(count, 8)}
+			state := preemption.ClusterState{Nodes: nodes(count, 8)}
 			for i, n := range state.Nodes {
 				n.Labels["rack"], n.Allocatable["disk"] = fmt.Sprint(i/4), 16
 			}

@@ -9,7 +9,7 @@ import (
 
 // state returns the world in the library's types. The gang has the pending members.
 func (w *World) state() (preemption.ClusterState, preemption.Gang) {
-	s := preemption.ClusterState{Release: w.Release}
+	s := preemption.ClusterState{Release: w.Release, AsKubeScheduler: true}
 	for _, n := range w.Nodes {
 		s.Nodes = append(s.Nodes, n.Convert())
 	}

@@ -9,14 +9,14 @@ import (
 // A model is the cluster as plain lists: what a cluster is built from, and kept
 // up to date beside it, so that a cluster built afresh can be compared.
 type model struct {
-	nodes        []*preemption.Node
-	pods         []*preemption.Pod
-	groups       []*preemption.PodGroup
-	composites   []*preemption.CompositePodGroup
-	budgets      []*preemption.PodDisruptionBudget
-	namespaces   []*preemption.Namespace
-	queues       []*preemption.Queue
-	customGroups bool
+	nodes      []*preemption.Node
+	pods       []*preemption.Pod
+	groups     []*preemption.PodGroup
+	composites []*preemption.CompositePodGroup
+	budgets    []*preemption.PodDisruptionBudget
+	namespaces []*preemption.Namespace
+	queues     []*preemption.Queue
+	ownRules   bool
 	// own is the nominated node that a pod itself names, by namespace and name,
 	// where a nomination has had the last word since.
 	own map[string]string
@@ -26,7 +26,7 @@ type model struct {
 func modelOf(c *preemption.Cluster) model {
 	s := c.State()
 	m := model{nodes: s.Nodes, pods: s.Pods, groups: s.PodGroups, composites: s.CompositePodGroups, budgets: s.DisruptionBudgets, namespaces: s.Namespaces, queues: s.Queues,
-		customGroups: s.CustomGroups}
+		ownRules: !s.AsKubeScheduler}
 	for _, p := range m.pods {
 		if known := c.Pod(p.Namespace, p.Name); known != p {
 			m.setOwn(p, known.NominatedNode)
@@ -61,7 +61,7 @@ func (m *model) state(r preemption.Release) preemption.ClusterState {
 	return preemption.ClusterState{
 		Release: r, Nodes: m.nodes, Pods: m.pods,
 		PodGroups: m.groups, CompositePodGroups: m.composites, DisruptionBudgets: m.budgets, Namespaces: m.namespaces, Queues: m.queues,
-		CustomGroups: m.customGroups,
+		AsKubeScheduler: !m.ownRules,
 	}
 }
 

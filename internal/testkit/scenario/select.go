@@ -90,7 +90,7 @@ func newRecorder() *recorder {
 }
 
 func (m *model) index() *preemption.Groups {
-	if m.customGroups { // only a cluster's groups know that
+	if m.ownRules { // only a cluster's groups know that
 		if c, err := preemption.NewCluster(m.state(newest)); err == nil {
 			return c.Groups()
 		}

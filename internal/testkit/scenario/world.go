@@ -75,7 +75,7 @@ func (w *world) cluster(b *Block) (string, error) {
 	if err := f.done(); err != nil {
 		return "", err
 	}
-	w.model, w.clusters, w.settings = model{customGroups: custom}, nil, settings{}
+	w.model, w.clusters, w.settings = model{ownRules: custom}, nil, settings{}
 	for i := range b.input {
 		l := &b.input[i]
 		if l.verb == "" {

@@ -58,7 +58,7 @@ func (w *World) Crowded() Question {
 func (w *World) crowdedState() preemption.ClusterState {
 	s := w.State(w.GangRelease())
 	if w.OneIn(2) {
-		s.Release, s.CustomGroups = Pick(w, preemption.Releases()...), true
+		s.Release, s.AsKubeScheduler = Pick(w, preemption.Releases()...), false
 	}
 	s.Pods = nil
 	for _, n := range s.Nodes {
