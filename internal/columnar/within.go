@@ -143,6 +143,9 @@ func (x *search) searchFound(block, k, pods int, starts *lanes, latest int64) {
 		}
 	}
 	p := x.prospectsOf(k)
+	if pods <= len(x.MoreThan) {
+		mask &^= x.MoreThan[pods-1].block(block)
+	}
 	for j, d := range x.Demands {
 		if mask != 0 && d.Dim != Seat && pods <= p.most {
 			mask &= p.of(block, d.Dim, pods).atLeast(x.wanted[j])
