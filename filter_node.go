@@ -20,8 +20,7 @@ import (
 //  5. In internal/testkit, let world and draw generate the field and the nodes' label, and define the rule in naive.
 //     New draws shift all seeded cases, so a test that says "want more" needs more cases. If kube-scheduler has the
 //     filter, also give the field to its judges: git grep Tolerations internal/testkit conformance shows where.
-//  6. Describe it in docs/filters.md and the changelog. List ExampleDefaultFilters in .ci/corrected, and run .ci/run
-//     default library.
+//  6. Describe it in docs/filters.md and the changelog. Update ExampleDefaultFilters, and run .ci/run default library.
 
 // Filters that look at the node alone: no eviction changes their answer. The exception in this file
 // is NodePorts, since an eviction can free a port.
