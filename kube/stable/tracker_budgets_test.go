@@ -224,6 +224,9 @@ func TestAnEmptySelectorGetsAWarningOnlyWithoutKeepBudgets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if err := tracker.ImitateKubeScheduler(); err != nil {
+		t.Fatal(err)
+	}
 	tracker.OnAdd(nodeWith("n0", "cpu", "4", "pods", "9"), true)
 	tracker.OnAdd(b.pods[0], true)
 	tracker.OnAdd(b.pdb, true)

@@ -105,9 +105,6 @@ func TestHookDefinesGroups(t *testing.T) {
 		tracker.OnAdd(objects.Pods[i], true)
 	}
 	tracker.SetPodHook(readLabels)
-	if err := tracker.UseCustomGroups(); err != nil {
-		t.Fatal(err)
-	}
 	r := decide(t, tracker, &preemption.Pod{Name: "api", Priority: 9, Requests: preemption.Resources{preemption.CPU: 4000}})
 	if fmt.Sprint(r.Delete) != "[default/old-0 default/old-1]" || r.Delete[0].Cost != 7 {
 		t.Errorf("victims %v, want the whole gang with the hook's cost", r.Delete)

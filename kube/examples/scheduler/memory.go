@@ -19,7 +19,7 @@ const (
 )
 
 // A memory is what became of the last evictions. The same pods look cheapest at every decision, so without it
-// the scheduler would keep evicting from one service, or return for ever to a pod whose deletion is denied.
+// the scheduler would keep evicting one Job's replacement, or return for ever to a pod whose deletion is denied.
 type memory struct {
 	victims   []*preemption.Pod    // the oldest first
 	evictedAt []time.Time          // parallel to victims

@@ -103,7 +103,7 @@ func (s *scheduler) explain(ctx context.Context, pod *preemption.Pod, p plan) (w
 	}
 	s.tracker.Do(func(c *preemption.Cluster) {
 		evaluator := s.evaluatorFor(c, pod)
-		evaluator.CountNominees = s.keepsItsNode(c, pod)
+		evaluator.IgnoreSiblings = !s.keepsItsNode(c, pod)
 		examination, err := evaluator.Examine(ctx, c, pod)
 		if err != nil {
 			s.report(err)
