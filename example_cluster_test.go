@@ -491,15 +491,12 @@ func ExampleEvaluator_Examine() {
 	}
 	for _, report := range x.Nodes {
 		fmt.Println(report.Node.Name, "says:", report.Filter)
-		for _, step := range report.Steps {
-			fmt.Println(step.Victim, "can stay:", step.Spared())
-		}
+		fmt.Println("without", report.Removed, "the pod fits, and", report.Candidate.Victims, "has to go")
 	}
 
 	// Output:
 	// node-a says: Unschedulable: Insufficient cpu
-	// shop/batch-1 can stay: true
-	// shop/batch-2 can stay: false
+	// without [shop/batch-1 shop/batch-2] the pod fits, and [shop/batch-2] has to go
 }
 
 // Eligible protects pods that priority alone would give up: here all of a
@@ -614,17 +611,26 @@ func ExampleExamination_PreemptionMessage() {
 
 // A trace is told what happens on each node.
 func ExampleTrace() {
-	e := preemption.Evaluator{Trace: &preemption.Trace{
+	cluster := fullNode()
+	web := &preemption.Pod{Namespace: "shop", Name: "web", Priority: 1000, Requests: preemption.Resources{preemption.CPU: 1000}}
+	filters, err := preemption.NodeResources().Prepare(web, cluster)
+	if err != nil {
+		log.Fatal(err)
+	}
+	c, err := cluster.NodeCase(web, cluster.Node("node-a"), filters)
+	if err != nil {
+		log.Fatal(err)
+	}
+	c.Trace = &preemption.Trace{
 		Removed: func(n *preemption.Node, victims []*preemption.Victim, status preemption.Status, _ []preemption.Shortfall) {
 			fmt.Println(n.Name, "without", victims, "is a", status)
 		},
 		Reprieved: func(n *preemption.Node, step preemption.Step) {
 			fmt.Println(n.Name, "with", step.Victim, "back is a", step.Status, step.Shortfalls)
 		},
-	}}
-	web := &preemption.Pod{Namespace: "shop", Name: "web", Priority: 1000, Requests: preemption.Resources{preemption.CPU: 1000}}
-	if _, err := e.Examine(context.Background(), fullNode(), web); err != nil {
-		fmt.Println(err)
+	}
+	if _, err := preemption.SelectVictimsOnNode(c); err != nil {
+		log.Fatal(err)
 	}
 
 	// Output:
@@ -689,7 +695,7 @@ func ExampleCluster_InTurn() {
 		log.Fatal(err)
 	}
 	agent := &preemption.Pod{Name: "agent", Priority: 100, Requests: preemption.Resources{preemption.CPU: 4000}}
-	evaluator := preemption.Evaluator{Budgets: preemption.BudgetsExact}
+	var evaluator preemption.Evaluator
 	// A scheduler would compare its clock with the preemptor's deadline here.
 	beforeDeadline := func(*preemption.Pod, *preemption.PodDisruptionBudget) bool { return true }
 

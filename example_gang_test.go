@@ -50,8 +50,7 @@ func trainingGang(workers int) *preemption.Gang {
 
 func ExampleEvaluator_PreemptGroup() {
 	var evaluator preemption.Evaluator
-	planner := preemption.BestPlacement{}
-	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), trainingGang(2), planner)
+	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), trainingGang(2), nil)
 	if err != nil {
 		panic(err)
 	}
@@ -108,7 +107,7 @@ func ExampleGang_minCount() {
 	gang := trainingGang(5)
 	gang.MinCount = 3
 	var evaluator preemption.Evaluator
-	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), gang, preemption.BestPlacement{})
+	result, err := evaluator.PreemptGroup(context.Background(), trainingCluster(), gang, nil)
 	if err != nil {
 		panic(err)
 	}
@@ -405,7 +404,7 @@ func Example_gang() {
 	gang := &preemption.Gang{Namespace: "ml", Name: "train", Priority: 100, Members: workers}
 
 	var evaluator preemption.Evaluator
-	result, err := evaluator.PreemptGroup(context.Background(), cluster, gang, preemption.BestPlacement{})
+	result, err := evaluator.PreemptGroup(context.Background(), cluster, gang, nil)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -420,7 +419,7 @@ func Example_gang() {
 	}
 
 	// The victims are now terminating, so the gang waits for them and evicts nobody else.
-	if result, err = evaluator.PreemptGroup(context.Background(), cluster, gang, preemption.BestPlacement{}); err != nil {
+	if result, err = evaluator.PreemptGroup(context.Background(), cluster, gang, nil); err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(result.Outcome, result.Delete)

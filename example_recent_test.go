@@ -10,9 +10,9 @@ import (
 	"example.com/preemption"
 )
 
-// Three urgent pods arrive at seven full nodes. The three replicas of web are the youngest pods, so they would
-// all be evicted. With SpareLastReplicas web keeps one of them, and with RecentVictims it keeps two.
-func ExampleEvaluator_recentVictims() {
+// Three urgent pods arrive at seven full nodes. The three replicas of web are the youngest pods, so kube-scheduler would
+// evict them all. Here web loses one, because the cluster then shows that it lacks a pod.
+func Example_burst() {
 	oneCPU := preemption.Resources{preemption.CPU: 1000}
 	var state preemption.ClusterState
 	for i, service := range []string{"api", "api", "api", "api", "web", "web", "web"} {
@@ -30,7 +30,7 @@ func ExampleEvaluator_recentVictims() {
 		log.Fatal(err)
 	}
 
-	evaluator := preemption.Evaluator{SpareLastReplicas: true}
+	var evaluator preemption.Evaluator
 	for i := range 3 {
 		urgent := &preemption.Pod{Name: fmt.Sprint("urgent-", i), Priority: 100, Requests: oneCPU}
 		decision, err := evaluator.Examine(context.Background(), cluster, urgent)
@@ -40,7 +40,6 @@ func ExampleEvaluator_recentVictims() {
 		if err := cluster.Commit(&decision.Result); err != nil {
 			log.Fatal(err)
 		}
-		evaluator.RecentVictims = append(evaluator.RecentVictims, decision.Delete...)
 		fmt.Println(decision.Delete, decision.DecidedBy)
 	}
 
@@ -65,8 +64,7 @@ func ExampleSampling_tiesOnly() {
 	}
 
 	random := rand.New(rand.NewPCG(1, 2))
-	evaluator := preemption.Evaluator{Eligible: preemption.SpareStuck(time.Unix(1000, 0), 2*time.Minute)}
-	evaluator.Sampling = preemption.DefaultSampling(random.IntN)
+	evaluator := preemption.Evaluator{Sampling: preemption.DefaultSampling(random.IntN)}
 	evaluator.Sampling.TiesOnly = true
 	chosen := make(map[*preemption.Node]bool)
 	for range 10 {

@@ -104,7 +104,7 @@ func main() {
 // play runs two cycles. The first one evicts, and the second one binds.
 func (x situation) play(ctx context.Context) error {
 	cluster, err := preemption.NewCluster(preemption.ClusterState{
-		Nodes: []*preemption.Node{newNode("node", x.gpus)}, Pods: x.running, Release: preemption.Release137,
+		Nodes: []*preemption.Node{newNode("node", x.gpus)}, Pods: x.running,
 	})
 	if err != nil {
 		return err

@@ -35,7 +35,7 @@ func newWorld(source trace.Source, count, gangSize int) (*world, error) {
 	nodes = trace.Sample(nodes, count)
 
 	w := &world{}
-	var state preemption.ClusterState
+	state := preemption.ClusterState{AsKubeScheduler: true} // the experiment starts from kube-scheduler's answers
 	for i := range nodes {
 		state.Nodes = append(state.Nodes, nodes[i].Object())
 		w.gpus += nodes[i].GPU

@@ -110,7 +110,7 @@ func (w *world) checkLegal(t *testing.T, j *job, domains [][]*machine, p plan) {
 }
 
 func (w *world) state() preemption.ClusterState {
-	s := preemption.ClusterState{DisruptionBudgets: w.pdbs}
+	s := preemption.ClusterState{DisruptionBudgets: w.pdbs, AsKubeScheduler: true} // as the four functions
 	for _, m := range w.machines {
 		s.Nodes = append(s.Nodes, m.node)
 	}

@@ -43,7 +43,7 @@ func newWorld(source trace.Source, nodeCount int) (*world, error) {
 	}
 	nodes = trace.Sample(nodes, nodeCount)
 	w := &world{pods: pods, apps: make(map[string]*app)}
-	var state preemption.ClusterState
+	state := preemption.ClusterState{AsKubeScheduler: true} // the experiment starts from kube-scheduler's answers
 	for i := range nodes {
 		n := &nodes[i]
 		state.Nodes = append(state.Nodes, n.Object())

@@ -46,7 +46,7 @@ func day(source trace.Source, nodeCount, podCount int) (simulate.World, error) {
 		return w, fmt.Errorf("-pods %d: the trace has 1 to %d", podCount, len(pods))
 	}
 
-	var state preemption.ClusterState
+	state := preemption.ClusterState{AsKubeScheduler: true} // the experiment starts from kube-scheduler's answers
 	for _, n := range trace.Sample(nodes, nodeCount) {
 		state.Nodes = append(state.Nodes, n.Object())
 	}
