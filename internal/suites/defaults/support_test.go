@@ -59,14 +59,14 @@ func pdb(s *preemption.Selector, allowed int32) []*preemption.PodDisruptionBudge
 
 func list[T any](items ...T) []T { return items }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-func build(t *testing.T, s preemption.ClusterState) *preemption.Cluster {
+func build(t testing.TB, s preemption.ClusterState) *preemption.Cluster {
 	t.Helper()
 	c, err := preemption.NewCluster(s)
 	check(t, err)
