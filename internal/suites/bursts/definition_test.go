@@ -117,6 +117,7 @@ func (d definition) choose(candidates []*preemption.Candidate) (*preemption.Cand
 func tiedCluster(r *rand.Rand) (state preemption.ClusterState) {
 	nodes := []int{3, 6, 12, 70}[r.IntN(4)]
 	owners := 1 + r.IntN(nodes)
+	state.AsKubeScheduler = true
 	state.PodGroups = []*preemption.PodGroup{{Namespace: "a", Name: "job", DisruptionMode: preemption.DisruptAll}}
 	state.DisruptionBudgets = []*preemption.PodDisruptionBudget{{
 		Namespace: "a", Name: "x", Allowed: r.Int32N(3), Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "x"}},
@@ -258,7 +259,8 @@ func decideAndCompare(t *testing.T, where string, e preemption.Evaluator, c *pre
 func damagedService() (preemption.ClusterState, preemption.Evaluator) {
 	web, cpu := preemption.Owner{Kind: "ReplicaSet", Name: "web"}, preemption.Resources{preemption.CPU: 1000}
 	return preemption.ClusterState{
-		Nodes: []*preemption.Node{newNode(0, 1000), newNode(1, 1000)},
+		AsKubeScheduler: true,
+		Nodes:           []*preemption.Node{newNode(0, 1000), newNode(1, 1000)},
 		Pods: []*preemption.Pod{
 			{Name: "batch", NodeName: "node-0", Requests: cpu, Start: time.Unix(1, 0)},
 			{Name: "web-2", NodeName: "node-1", Requests: cpu, Start: time.Unix(2, 0), Owner: web},
@@ -411,6 +413,7 @@ func TestDriverIsSparedWithItsExecutors(t *testing.T) {
 
 // onePerNode makes a full node of one CPU for each pod, which is written as "name Kind/owner". The last is the youngest.
 func onePerNode(pods ...string) (state preemption.ClusterState) {
+	state.AsKubeScheduler = true
 	for i, text := range pods {
 		node := newNode(i, 1000)
 		name, owner, _ := strings.Cut(text, " ")
@@ -423,6 +426,11 @@ func onePerNode(pods ...string) (state preemption.ClusterState) {
 
 func wantVictims(t *testing.T, e preemption.Evaluator, state preemption.ClusterState, millicores int64, want ...string) {
 	t.Helper()
+	if e.SpareLastReplicas && state.AsKubeScheduler { // which the default rules include
+		byDefault, own := e, state
+		byDefault.SpareLastReplicas, own.AsKubeScheduler = false, false
+		wantVictims(t, byDefault, own, millicores, want...)
+	}
 	for name, decide := range fixture.BothWays(&e) {
 		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, millicores))
 		check(t, err)

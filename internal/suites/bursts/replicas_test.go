@@ -108,8 +108,8 @@ func TestExtenderIsNotAskedAboutASecondDecision(t *testing.T) {
 		return all, nil
 	}}}
 	wantVictims(t, e, shop(), 1000, "checkout")
-	if calls != 2 {
-		t.Errorf("Preempt and Examine have called the extender %d times", calls)
+	if calls != 4 {
+		t.Errorf("under both sets of rules, Preempt and Examine have called the extender %d times", calls)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 // fullNodes makes a node of 1200 millicores from each list of pods, which share it equally. The pod web-1 is a replica
 // of web, and the words after a name are facts about that pod. The last pod is the youngest.
 func fullNodes(nodes ...string) (state preemption.ClusterState) {
+	state.AsKubeScheduler = true
 	for i, list := range nodes {
 		state.Nodes = append(state.Nodes, newNode(i, 1200))
 		pods := strings.Split(list, ",")
