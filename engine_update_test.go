@@ -39,7 +39,7 @@ func TestEngineTableAfterUpdates(t *testing.T) {
 	}
 	for seed := range uint64(size.Of(10, 100)) {
 		w := world.New(world.Seeded(seed, 11))
-		w.Extend = w.OneIn(3)
+		w.Extend, w.Workloads = w.OneIn(3), true
 		check(seed, w, w.State(preemption.Release(w.Choose(4))), 40)
 	}
 	for seed := range uint64(size.Of(1, 2)) { // several blocks, more priorities than levels
@@ -168,8 +168,9 @@ func TestCompiledIsAsRead(t *testing.T) {
 		for range 6 {
 			p := w.Preemptor(w.Known(c))
 			for _, e := range slices.Concat(w.Evaluators(), w.Policies()) {
-				read := *e
+				read := world.ReferenceFor(e, c)
 				read.Filters, read.Trace = world.ByPods(e.Filters), &preemption.Trace{}
+				sameSteps := c.State().AsKubeScheduler || read.Victims == preemption.VictimsBest // a trace keeps the checked reprieve from its shortcut
 				x, errRead := read.Examine(t.Context(), c, p)
 				want := &preemption.Result{}
 				if errRead == nil {
@@ -178,7 +179,7 @@ func TestCompiledIsAsRead(t *testing.T) {
 				for _, parallelism := range []int{1, 3} {
 					e.Parallelism = parallelism
 					got, err := preemption.PreemptSlow(e, c, p)
-					if a, b := world.Decision(got, err), world.Decision(want, errRead); a != b || err == nil && got.FilterRuns != want.FilterRuns {
+					if a, b := world.Decision(got, err), world.Decision(want, errRead); a != b || err == nil && sameSteps && got.FilterRuns != want.FilterRuns {
 						t.Fatalf("seed %d: %s\n%+v\npreemptor %+v\ncompiled: %s\n    read: %s", seed, world.Describe(c), e, *p, a, b)
 					}
 				}
@@ -195,7 +196,7 @@ func TestCompiledIsAsRead(t *testing.T) {
 // A caller's filter is told of the pods that go in their order on the node, and of those put
 // back by importance.
 func TestFiltersAreToldInOrder(t *testing.T) {
-	state := preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}}
+	state := preemption.ClusterState{AsKubeScheduler: true, Nodes: []*preemption.Node{{Name: "n"}}}
 	for i, name := range []string{"low", "high", "middle"} {
 		state.Pods = append(state.Pods, &preemption.Pod{Name: name, NodeName: "n", Priority: []int32{1, 3, 2}[i]})
 	}

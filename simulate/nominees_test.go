@@ -29,21 +29,22 @@ func TestAPodThatCountsNomineesIsTriedAgain(t *testing.T) {
 	}
 }
 
-// This is the price of CountNominees that docs/policies.md states. The results are model-labelled.
-func TestCountNomineesEvictsBesideAnEmptyNode(t *testing.T) {
+// A replica that only its siblings keep from the empty node waits, and api stays. The results are model-labelled.
+func TestCountingNomineesEvictsNobodyBesideAnEmptyNode(t *testing.T) {
 	node := func(name, zone string, cpu int64) *preemption.Node {
 		room := preemption.Resources{preemption.CPU: cpu, preemption.PodCount: 9}
 		return &preemption.Node{Name: name, Labels: map[string]string{"zone": zone}, Allocatable: room}
 	}
 	web := map[string]string{"app": "web"}
 	spread := []preemption.TopologySpreadConstraint{{TopologyKey: "zone", MaxSkew: 1, Selector: &preemption.Selector{MatchLabels: web}}}
-	for counts, want := range map[bool][]string{false: {"batch-1", "batch-2"}, true: {"api", "batch-1", "batch-2"}} {
+	want := []string{"batch-1", "batch-2"}
+	for _, rules := range []struct{ asKubeScheduler, countNominees bool }{{false, false}, {true, false}, {true, true}} {
 		w := simulate.World{Cluster: fixture.NewCluster(t, preemption.ClusterState{
-			Release: preemption.Release137,
-			Nodes:   []*preemption.Node{node("a1", "a", 2), node("b1", "b", 1), node("empty", "b", 4)},
-			Pods:    []*preemption.Pod{sized("batch-1", "a1", 0, 1), sized("batch-2", "a1", 0, 1), sized("api", "b1", 500, 1)},
+			Release: preemption.Release137, AsKubeScheduler: rules.asKubeScheduler,
+			Nodes: []*preemption.Node{node("a1", "a", 2), node("b1", "b", 1), node("empty", "b", 4)},
+			Pods:  []*preemption.Pod{sized("batch-1", "a1", 0, 1), sized("batch-2", "a1", 0, 1), sized("api", "b1", 500, 1)},
 		})}
-		w.Policy.Evaluator.CountNominees = counts
+		w.Policy.Evaluator.CountNominees = rules.countNominees
 		for i := range 5 {
 			p := sized(fmt.Sprint("web-", i), "", 1000, 1)
 			p.Labels, p.Constraints = web, &preemption.Constraints{TopologySpread: spread}
@@ -58,7 +59,7 @@ func TestCountNomineesEvictsBesideAnEmptyNode(t *testing.T) {
 		}
 		slices.Sort(victims)
 		if started := story(r, simulate.Placed); !slices.Equal(victims, want) || len(started) != 5 || r.At > time.Minute {
-			t.Errorf("CountNominees=%t: it evicts %q, want %q; %q", counts, victims, want, started)
+			t.Errorf("%+v: it evicts %q, want %q; %q", rules, victims, want, started)
 		}
 	}
 }

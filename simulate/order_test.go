@@ -26,6 +26,7 @@ func strandingWorld(t *testing.T) World {
 	}
 	zoneA, zoneB := map[string]string{"zone": "a"}, map[string]string{"zone": "b"}
 	c, err := preemption.NewCluster(preemption.ClusterState{
+		AsKubeScheduler: true,
 		Nodes: []*preemption.Node{
 			node("n3", 2, zoneB),
 			node("n1", 2, map[string]string{"zone": "a", "disk": "fast"}),

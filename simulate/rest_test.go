@@ -43,6 +43,7 @@ const (
 func crowdedWorld(t testing.TB, seed int, k kind) simulate.World {
 	c := &crowd{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), stuck: map[string]bool{}, kind: k}
 	c.state.Release = oneOf(c, preemption.Release137, preemption.Release138)
+	c.state.AsKubeScheduler = seed%2 == 1
 	c.stuckShare = oneOf(c, 0, 0.5, 0.5, 1)
 	if k == jammed {
 		c.stuckShare = 1
@@ -203,7 +204,7 @@ func (r *run) restless(t *testing.T) (names []string) {
 		}
 	}
 	for _, g := range r.world.Gangs {
-		if len(r.Cluster().Queues()) > 0 { // with tenants, terminating members do not count
+		if state := r.Cluster().State(); len(state.Queues) > 0 || !state.AsKubeScheduler { // only kube-scheduler counts terminating members
 			onNodes[g.Name] -= r.terminatingMembers(g)
 		}
 		rest := &preemption.Gang{Name: g.Name, Priority: g.Priority, MinCount: max(1, g.MinCount-onNodes[g.Name]), Members: pending[g.Name]}
@@ -212,7 +213,7 @@ func (r *run) restless(t *testing.T) (names []string) {
 		}
 		slices.SortFunc(rest.Members, func(a, b *preemption.Pod) int { return strings.Compare(a.Name, b.Name) })
 		rests := func(e preemption.Evaluator) bool {
-			plan, err := e.PreemptGroup(t.Context(), r.Cluster(), rest, preemption.GivenPlacement{})
+			plan, err := e.PreemptGroup(t.Context(), r.Cluster(), rest, r.world.Planner)
 			if err != nil {
 				t.Fatal(err)
 			}

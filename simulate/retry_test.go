@@ -18,7 +18,7 @@ import (
 
 // stuckWorld has the nodes n1, n2 and so on, of 4 CPUs each. The pods whose names are listed never finish terminating.
 func stuckWorld(t *testing.T, nodes int, pods []*preemption.Pod, stuck ...string) simulate.World {
-	state := preemption.ClusterState{Release: preemption.Release137, Pods: pods}
+	state := preemption.ClusterState{Release: preemption.Release137, AsKubeScheduler: true, Pods: pods}
 	for i := range nodes {
 		name, room := fmt.Sprint("n", i+1), preemption.Resources{preemption.CPU: 4, preemption.PodCount: 9}
 		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Labels: map[string]string{"name": name, "zone": "z"}, Allocatable: room})

@@ -30,7 +30,7 @@ type progress struct {
 var restartTime = time.Unix(2e6, 0)
 
 func (x restart) state() preemption.ClusterState {
-	s := preemption.ClusterState{Release: preemption.Release137, PodGroups: []*preemption.PodGroup{{Name: "job", Priority: 100}}}
+	s := preemption.ClusterState{Release: preemption.Release137, AsKubeScheduler: true, PodGroups: []*preemption.PodGroup{{Name: "job", Priority: 100}}}
 	node := func() string {
 		n := &preemption.Node{Name: fmt.Sprintf("n%02d", len(s.Nodes)), Allocatable: preemption.Resources{preemption.CPU: 8000, preemption.PodCount: 110}}
 		n.Labels = map[string]string{"rack": "a"}
@@ -115,11 +115,11 @@ func TestOtherGangsRestartWhole(t *testing.T) {
 		world   func(*simulate.World)
 		victims int
 	}{
-		"kube-scheduler": {victims: 1},
-		"a planner":      {world: func(w *simulate.World) { w.Planner = preemption.BestPlacement{} }},
-		"within":         {world: func(w *simulate.World) { w.Gangs[0].Within = "rack" }},
-		"custom groups":  {state: func(s *preemption.ClusterState) { s.AsKubeScheduler = false }},
-		"tenants":        {state: func(s *preemption.ClusterState) { s.Queues = []*preemption.Queue{{Name: "team"}} }},
+		"kube-scheduler":    {victims: 1},
+		"a planner":         {world: func(w *simulate.World) { w.Planner = preemption.BestPlacement{} }},
+		"within":            {world: func(w *simulate.World) { w.Gangs[0].Within = "rack" }},
+		"the default rules": {state: func(s *preemption.ClusterState) { s.AsKubeScheduler = false }},
+		"tenants":           {state: func(s *preemption.ClusterState) { s.Queues = []*preemption.Queue{{Name: "team"}} }},
 	} {
 		state := x.state()
 		if c.state != nil {

@@ -328,7 +328,7 @@ func (t *twin) cycle(p *twinPod) {
 		if slices.ContainsFunc(x.FitNodes, func(n *preemption.Node) bool { return n.Name == p.pod.NominatedNode }) {
 			node = c.Node(p.pod.NominatedNode)
 		} else if p.onlyOn == "" {
-			placer := preemption.LeastAllocated(preemption.DefaultFilters()...)
+			placer := preemption.LeastAllocated(append(preemption.DefaultFilters(), besideNominees(c, pod, x.FitNodes))...)
 			nodes, err := placer(context.Background(), c, &preemption.Gang{Members: []*preemption.Pod{pod}})
 			if err != nil {
 				panic(err)
@@ -362,6 +362,17 @@ func (t *twin) cycle(p *twinPod) {
 			p.sleeps = true
 		}
 	}
+}
+
+// besideNominees keeps a pod off the nodes where it would displace a nominee, if it has another one. kube-scheduler does not.
+func besideNominees(c *preemption.Cluster, pod *preemption.Pod, feasible []*preemption.Node) preemption.Filter {
+	avoids := !c.State().AsKubeScheduler && slices.ContainsFunc(feasible, func(n *preemption.Node) bool { return !c.Displaces(n, pod) })
+	return preemption.NodeFilter("BesideNominees", func(_ *preemption.Pod, n *preemption.Node) preemption.Status {
+		if avoids && c.Displaces(n, pod) {
+			return preemption.Status{Code: preemption.Unresolvable}
+		}
+		return preemption.Status{}
+	})
 }
 
 func (t *twin) waits(p *twinPod, reason string) {
@@ -407,7 +418,7 @@ func (t *twin) preempt(p *twinPod, c *preemption.Cluster, r *preemption.Result) 
 			t.recreate(x)
 		}
 	}
-	if t.world.Cluster.Release().Before(preemption.Release135) {
+	if state := c.State(); state.AsKubeScheduler && state.Release.Before(preemption.Release135) {
 		for _, v := range r.Terminating {
 			t.find(v).pod.Termination = preemption.TerminatingByPreemption
 		}

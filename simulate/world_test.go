@@ -12,7 +12,7 @@ import (
 // aftermath, budgets, owners of every kind, arrivals and departures.
 func drawWorld(t *rapid.T) World {
 	release := rapid.SampledFrom(preemption.Releases()).Draw(t, "release")
-	state := preemption.ClusterState{Release: release}
+	state := preemption.ClusterState{Release: release, AsKubeScheduler: rapid.Bool().Draw(t, "as kube-scheduler")}
 	free := map[string]int64{}
 	for i := range rapid.IntRange(1, 4).Draw(t, "nodes") {
 		n := &preemption.Node{

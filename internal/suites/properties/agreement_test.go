@@ -256,7 +256,7 @@ func TestVictimsProperty(t *testing.T) {
 		s := draw.Case(t)
 		w := twin{Case: s}
 		c := newCluster(t, s.ClusterState)
-		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
+		groups := groupsOf(s, c)
 		for _, n := range s.Nodes {
 			got := s.Release.Victims(n, c, groups)
 			if diff := cmp.Diff(w.VictimsOn(n), got, sameVictims); diff != "" {
@@ -284,14 +284,17 @@ func TestRemovedProperty(t *testing.T) {
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
 		needDecision(t, e, err)
-		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
+		groups := groupsOf(s, c)
+		if w.decide().Revised { // the reports are then those of a narrower search
+			return
+		}
 		for i := range x.Nodes {
 			r := &x.Nodes[i]
 			if !r.Examined {
 				continue
 			}
 			want := naive.Filtered(s.Release.Victims(r.Node, c, groups), w.mayEvict)
-			if diff := cmp.Diff(want, r.Removed, sameVictims); diff != "" {
+			if diff := cmp.Diff(w.inOrderOfRemoval(want), r.Removed, sameVictims); diff != "" {
 				t.Fatalf("removed from %s (-Victims +removed):\n%s", r.Node.Name, diff)
 			}
 		}
@@ -316,4 +319,12 @@ func TestFilterLawsProperty(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
+}
+
+// groupsOf returns the groups of a case. Only a cluster's own know the library's rules.
+func groupsOf(s naive.Case, c *preemption.Cluster) *preemption.Groups {
+	if s.AsKubeScheduler {
+		return preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
+	}
+	return c.Groups()
 }

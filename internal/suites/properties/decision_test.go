@@ -2,17 +2,15 @@ package properties
 
 import (
 	"context"
-	"slices"
 	"testing"
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/draw"
 	"example.com/preemption/internal/testkit/naive"
-	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
 
-// Whole decisions are the twin's, under every release and every setting that
+// Whole decisions are the twin's, under every release, both sets of rules and every setting that
 // the twin knows.
 func TestDecisionProperty(t *testing.T) {
 	t.Parallel()
@@ -30,9 +28,7 @@ func TestDecisionProperty(t *testing.T) {
 		if err != nil {
 			t.Fatalf("Examine: %v", err)
 		}
-		got := verdictOf(x)
-		slices.Sort(want.Failed) // sampling may look at nodes out of order
-		if diff := cmp.Diff(want, got); diff != "" {
+		if diff := want.diffFrom(x); diff != "" {
 			t.Fatalf("Examine differs from the twin (-want +got):\n%s", diff)
 		}
 	})

@@ -45,6 +45,7 @@ func manyPDBs(r *rand.Rand) (c naive.Case, victims []*preemption.Victim) {
 		}
 		return drawn
 	}
+	c.AsKubeScheduler = true
 	c.Release = preemption.Releases()[r.IntN(len(preemption.Releases()))]
 	for i := range 1 + r.IntN(110) {
 		p := &preemption.Pod{Namespace: oneOf("shop", "shop", "lab"), Name: fmt.Sprint(i), Labels: labels(6)}

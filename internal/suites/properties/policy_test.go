@@ -198,6 +198,7 @@ func TestPolicyProperty(t *testing.T) {
 }
 
 func checkPolicy(t *rapid.T, s naive.Case, e *preemption.Evaluator, w twin) {
+	w = w.underItsRules()
 	for _, n := range w.Nodes {
 		if w.policy.best && len(naive.Filtered(w.VictimsOn(n), w.mayEvict)) > 9 {
 			t.Skip("too many sets")
@@ -215,13 +216,11 @@ func checkPolicy(t *rapid.T, s naive.Case, e *preemption.Evaluator, w twin) {
 	if err != nil {
 		t.Fatalf("Examine: %v", err)
 	}
-	got := verdictOf(x)
-	slices.Sort(want.Failed) // sampling may look at nodes out of order
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := want.diffFrom(x); diff != "" {
 		t.Fatalf("Examine differs from the twin (-want +got):\n%s", diff)
 	}
 	decided := x.Outcome == preemption.OutcomePreempt || x.Outcome == preemption.OutcomeUnhelpful
-	if x.Exact != (w.policy.best && decided) {
+	if x.Exact != (w.policy.best && decided) && !want.Revised {
 		t.Fatalf("Exact = %v", x.Exact)
 	}
 	r, err := e.Preempt(context.Background(), c, s.Preemptor)
@@ -267,6 +266,7 @@ func TestGangPolicyProperty(t *testing.T) {
 		if _, best := planner.(preemption.BestPlacement); best || e.Budgets == preemption.BudgetsRespected {
 			victims = fixture.Running(victims) // to the searches, waiting costs nothing
 		}
+		s.Respects = e.Budgets == preemption.BudgetsRespected
 		count := twin{Case: s}.exactly(victims)
 		if r.Violations != count || count > 0 && e.Budgets == preemption.BudgetsRespected {
 			t.Fatalf("%v: %d violations, want %d", r.Victims, r.Violations, count)

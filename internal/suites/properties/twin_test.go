@@ -7,6 +7,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/naive"
+	"github.com/google/go-cmp/cmp"
 )
 
 // The twin decides as the package promises to, written down as plainly as the
@@ -19,7 +20,7 @@ type twin struct {
 	eligible func(preemptor *preemption.Pod, v *preemption.Victim, n *preemption.Node) bool
 	sampling *preemption.Sampling
 	statuses func(n *preemption.Node) (preemption.Status, bool)
-	policy   *twinPolicy // nil: that of kube-scheduler
+	policy   *twinPolicy // nil: that of the case's rules
 }
 
 // --- one node ---
@@ -83,9 +84,11 @@ type verdict struct {
 	Potential             int
 	FitNodes              []string
 	Failed                []string // nodes
+	Revised               bool     // a further search has changed the decision
 }
 
 func (w twin) decide() verdict {
+	w = w.underItsRules()
 	d := verdict{Outcome: "unhelpful", Nomination: "clear"}
 	filter := map[*preemption.Node]preemption.Status{}
 	var potential []*preemption.Node
@@ -109,14 +112,22 @@ func (w twin) decide() verdict {
 	reason, waiting := w.ineligible(filter)
 	switch {
 	case len(d.FitNodes) > 0:
-		d.Outcome, d.Node, d.Nomination = "fits", w.nominatedFirst(d.FitNodes)[0], "keep"
+		d.Outcome, d.Node, d.Nomination = "fits", w.nominatedFirst(w.besideNomineesFirst(d.FitNodes))[0], "keep"
 	case len(waiting) > 0:
 		d.Outcome, d.Reason, d.Nomination = "waiting", reason, "keep"
 		d.Node, d.Waiting = w.Preemptor.NominatedNode, podNames(waiting)
 	case reason != "":
 		d.Outcome, d.Reason, d.Nomination = "ineligible", reason, "keep"
 	default:
-		w.search(&d, potential, status)
+		best := w.search(&d, potential, status)
+		if best != nil && !w.AsKubeScheduler {
+			first := best
+			best = w.revise(first, potential)
+			d.Revised = best != first
+		}
+		if best != nil {
+			w.carryOut(&d, best)
+		}
 	}
 	for _, n := range w.Nodes {
 		d.Statuses = append(d.Statuses, n.Name+" "+status[n].Filter+" "+status[n].String())
@@ -143,7 +154,7 @@ func (w twin) ineligible(filter map[*preemption.Node]preemption.Status) (reason 
 		unit, v := w.UnitOf(p)
 		if unit != "" { // looked at alone, it ranks no higher than a member does
 			v.Kind, v.Group = preemption.KindPod, ""
-			if w.Minor() == preemption.Release137 {
+			if w.ForVictims() == preemption.Release137 {
 				v.Kind = preemption.KindPodGroup
 			}
 		}
@@ -160,7 +171,7 @@ func (w twin) ineligible(filter map[*preemption.Node]preemption.Status) (reason 
 }
 
 // search dry-runs the nodes and picks one, with status updated for the others.
-func (w twin) search(d *verdict, potential []*preemption.Node, status map[*preemption.Node]preemption.Status) {
+func (w twin) search(d *verdict, potential []*preemption.Node, status map[*preemption.Node]preemption.Status) *preemption.Candidate {
 	var clean, violating []*preemption.Candidate
 	count, start := len(potential), 0
 	if w.sampling != nil && count > 0 {
@@ -177,7 +188,7 @@ func (w twin) search(d *verdict, potential []*preemption.Node, status map[*preem
 		switch {
 		case !s.Fits():
 			status[n] = s
-		case len(victims) == 0 && w.Minor().Before(preemption.Release138):
+		case len(victims) == 0 && w.VictimsBefore("1.38"):
 			d.Failed = append(d.Failed, n.Name)
 		case len(victims) == 0:
 			status[n] = preemption.Status{Code: preemption.Unresolvable, Reasons: []string{preemption.ReasonNoVictims}}
@@ -197,19 +208,20 @@ func (w twin) search(d *verdict, potential []*preemption.Node, status map[*preem
 			best = c
 		}
 	}
-	if best == nil {
-		return
-	}
+	return best
+}
+
+func (w twin) carryOut(d *verdict, best *preemption.Candidate) {
 	d.Outcome, d.Node, d.Nomination, d.Violations = "preempt", best.Node.Name, "set", best.Violations
 	d.Victims = podNames(best.Pods())
 	alive := func(p *preemption.Pod) bool { return p.Termination == preemption.NotTerminating }
 	d.Delete = podNames(naive.Filtered(best.Pods(), alive))
 	d.Terminating = podNames(naive.Filtered(best.Pods(), func(p *preemption.Pod) bool { return !alive(p) }))
-	if len(d.Delete) == 0 && !w.Before("1.35") { // kube-scheduler clears nominations only when it sends a request for a victim
+	if len(d.Delete) == 0 && !w.VictimsBefore("1.35") { // kube-scheduler clears nominations only when it sends a request for a victim
 		return
 	}
 	d.ClearNominations = podNames(naive.Filtered(w.NominatedTo(best.Node), func(p *preemption.Pod) bool {
-		return p.Priority < w.Preemptor.Priority && !w.IsPreemptor(p)
+		return w.HoldsAt(p) < w.Preemptor.Priority && !w.IsPreemptor(p)
 	}))
 }
 
@@ -233,6 +245,17 @@ func podNames(pods []*preemption.Pod) []string {
 		names = append(names, p.String())
 	}
 	return names
+}
+
+// diffFrom returns how an examination differs from a verdict. After a revision, the reports on the nodes are those of a
+// narrower search, so only the decision is compared.
+func (want verdict) diffFrom(x *preemption.Examination) string {
+	got := verdictOf(x)
+	if want.Revised {
+		got.Statuses, got.Candidates, got.Potential, got.Revised = want.Statuses, want.Candidates, want.Potential, true
+	}
+	slices.Sort(want.Failed) // sampling may look at nodes out of order
+	return cmp.Diff(want, got)
 }
 
 // verdictOf puts an examination in the twin's words.

@@ -50,8 +50,10 @@ func TestSoak(t *testing.T) {
 	for i, release := range releases {
 		t.Run(release.String(), func(t *testing.T) {
 			w := world.New(world.Seeded(uint64(1+i), 31))
-			w.Costs, w.Tenants = true, i%3 == 0 // the oldest release, the newest, and one between
-			c, err := preemption.NewCluster(w.State(release))
+			w.Costs, w.Workloads, w.Tenants = true, true, i%3 == 0 // the oldest release, the newest, and one between
+			state := w.State(release)
+			state.AsKubeScheduler = i%2 == 1
+			c, err := preemption.NewCluster(state)
 			if err != nil {
 				t.Fatal(err)
 			}

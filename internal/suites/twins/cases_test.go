@@ -65,7 +65,7 @@ func TestEngineMultiplesOfRequests(t *testing.T) {
 // A group with a pod of a lesser priority of its own is taken for that one if it
 // is listed first, whatever the others are.
 func TestEngineGroupOfMixedPriorities(t *testing.T) {
-	state := preemption.ClusterState{PodGroups: []*preemption.PodGroup{{Namespace: "ns", Name: "g", DisruptionMode: preemption.DisruptAll}}}
+	state := preemption.ClusterState{AsKubeScheduler: true, PodGroups: []*preemption.PodGroup{{Namespace: "ns", Name: "g", DisruptionMode: preemption.DisruptAll}}}
 	for _, n := range []string{"n0", "n1"} {
 		state.Nodes = append(state.Nodes, &preemption.Node{Name: n, Allocatable: preemption.Resources{preemption.CPU: 2000, preemption.PodCount: 110}})
 	}
@@ -161,10 +161,11 @@ func TestEngineResourcesComeAndGo(t *testing.T) {
 func TestEnginePortOfAGroupMember(t *testing.T) {
 	port := []preemption.HostPort{{Port: 80}}
 	c, err := preemption.NewCluster(preemption.ClusterState{
-		Release:   preemption.Release137,
-		Nodes:     []*preemption.Node{{Name: "n0", Allocatable: preemption.Resources{preemption.PodCount: 110}}},
-		PodGroups: []*preemption.PodGroup{{Namespace: "ns", Name: "g"}},
-		Pods:      []*preemption.Pod{{Namespace: "ns", Name: "a", UID: "a", NodeName: "n0", Group: "g", Priority: 100, HostPorts: port}},
+		AsKubeScheduler: true,
+		Release:         preemption.Release137,
+		Nodes:           []*preemption.Node{{Name: "n0", Allocatable: preemption.Resources{preemption.PodCount: 110}}},
+		PodGroups:       []*preemption.PodGroup{{Namespace: "ns", Name: "g"}},
+		Pods:            []*preemption.Pod{{Namespace: "ns", Name: "a", UID: "a", NodeName: "n0", Group: "g", Priority: 100, HostPorts: port}},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -261,7 +262,7 @@ func TestEngineManyLesserVictimsWin(t *testing.T) {
 // The bounds promise of one node fewer violations than it takes. Another one that
 // takes as many as it really does still wins by its lesser victims.
 func TestEngineEqualViolationsAreLookedAt(t *testing.T) {
-	state := preemption.ClusterState{DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "ns", Name: "spent",
+	state := preemption.ClusterState{AsKubeScheduler: true, DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "ns", Name: "spent",
 		Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "spent"}}}}}
 	for _, n := range []string{"promising", "better"} {
 		state.Nodes = append(state.Nodes, &preemption.Node{Name: n, Allocatable: preemption.Resources{preemption.CPU: 3000, preemption.PodCount: 110}})
@@ -571,7 +572,7 @@ func TestEngineGroupWithAPortElsewhere(t *testing.T) {
 // What a filter refuses to keep may make room for more than it takes: a node whose
 // victims by arithmetic are worse than the best so far may still come to be the best.
 func TestEngineFilterThatSparesOthers(t *testing.T) {
-	state := preemption.ClusterState{Nodes: []*preemption.Node{
+	state := preemption.ClusterState{AsKubeScheduler: true, Nodes: []*preemption.Node{
 		{Name: "n0", Allocatable: preemption.Resources{preemption.CPU: 4, preemption.PodCount: 110}},
 		{Name: "n1", Allocatable: preemption.Resources{preemption.CPU: 8, preemption.PodCount: 110}},
 	}}

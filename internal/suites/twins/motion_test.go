@@ -104,6 +104,7 @@ func TestTenantsInMotionSearchOneNode(t *testing.T) {
 	for _, promised := range []bool{false, true} {
 		fitTests := func(nodes int) int {
 			s := twoTeams(nodes)
+			s.AsKubeScheduler = true // by default a second search tries to spare pods without an owner
 			for _, n := range s.Nodes {
 				for i := range 8 {
 					p := &preemption.Pod{Name: fmt.Sprint(n.Name, "-", i), NodeName: n.Name, Queue: "theirs", Requests: cores(1)}

@@ -28,6 +28,7 @@ func TestFiltersThatLeadToBetterVictims(t *testing.T) {
 			e.Orders = []preemption.Order{preemption.LatestStart}
 		}
 		got := world.Decision(decideIn(t.Context(), t, e, c, p), nil)
+		*e = world.ReferenceFor(e, c)
 		e.Filters = everyNode(nil)
 		if want := world.Decision(decideIn(t.Context(), t, e, c, p), nil); got != want {
 			t.Fatalf("seed %d:\nengine: %s\n  twin: %s", seed, got, want)
@@ -36,6 +37,7 @@ func TestFiltersThatLeadToBetterVictims(t *testing.T) {
 }
 
 func similarNodes(w *world.World) (s preemption.ClusterState) {
+	s.AsKubeScheduler = w.OneIn(2)
 	grouped := w.OneIn(2)
 	for i := range 4 {
 		name := fmt.Sprint("n", i)
@@ -67,6 +69,7 @@ func TestAcceptSeesOnlyTheBestSet(t *testing.T) {
 	exact := 0
 	for seed := range uint64(10) {
 		c, pods := denseCluster(t, world.Dense{Seed: seed, Nodes: 1})
+		c = fixture.AsKubeScheduler(t, c)
 		e, p := settings("best+cost"), pods[4]
 		best := decideIn(t.Context(), t, e, c, p)
 		if !best.Exact {
@@ -93,7 +96,7 @@ func TestAcceptSeesOnlyTheBestSet(t *testing.T) {
 func TestConflictingGroupLowersTheTopPriority(t *testing.T) {
 	t.Parallel()
 	web, cpu := map[string]string{"app": "web"}, preemption.Resources{preemption.CPU: 1}
-	s := preemption.ClusterState{Release: preemption.Release137, Pods: []*preemption.Pod{
+	s := preemption.ClusterState{Release: preemption.Release137, AsKubeScheduler: true, Pods: []*preemption.Pod{
 		{Name: "rival", NodeName: "a", Group: "a", Priority: 3, Requests: cpu},
 		{Name: "conflicting", NodeName: "b", Group: "b", Labels: web},
 		{Name: "large", NodeName: "b", Priority: 5, Requests: cpu},

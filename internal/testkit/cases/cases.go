@@ -135,9 +135,9 @@ func (x *Case) queue(name string) string {
 	return name
 }
 
-// State returns the case's cluster. A pod's Object is its [Pod].
+// State returns the case's cluster. It has AsKubeScheduler, because the best plans spare no last replica. A pod's Object is its [Pod].
 func (x *Case) State() preemption.ClusterState {
-	s := preemption.ClusterState{Queues: x.Queues}
+	s := preemption.ClusterState{Queues: x.Queues, AsKubeScheduler: true}
 	if x.Preemptor.OneQueue {
 		s.Queues = []*preemption.Queue{{Name: x.queue("")}}
 	}

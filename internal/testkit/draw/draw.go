@@ -17,14 +17,14 @@ import (
 // share without the sum overflowing.
 const huge = math.MaxInt64 / 32
 
-// Case draws a cluster of any release, and a pod that wants to get in.
+// Case draws a cluster of any release and either set of rules, and a pod that wants to get in.
 func Case(t *rapid.T) naive.Case {
 	releases := append(preemption.Releases(), preemption.ReleaseNewest)
 	return CaseOf(t, rapid.SampledFrom(releases).Draw(t, "release"))
 }
 
 func CaseOf(t *rapid.T, release preemption.Release) naive.Case {
-	s := naive.Case{ClusterState: preemption.ClusterState{Release: release}}
+	s := naive.Case{ClusterState: preemption.ClusterState{Release: release, AsKubeScheduler: AsKubeScheduler(t)}}
 	for i := range Pick(t, "nodes", 2, 3, 1, 5) {
 		s.Nodes = append(s.Nodes, Node(t, fmt.Sprintf("n%d", i)))
 	}
@@ -41,6 +41,9 @@ func CaseOf(t *rapid.T, release preemption.Release) naive.Case {
 	}
 	return s
 }
+
+// AsKubeScheduler draws the set of rules, and shrinks to the library's own.
+func AsKubeScheduler(t *rapid.T) bool { return rapid.Bool().Draw(t, "as kube-scheduler") }
 
 func OneIn(t *rapid.T, n int, label string) bool {
 	return rapid.IntRange(1, n).Draw(t, label) == n // shrinks to no

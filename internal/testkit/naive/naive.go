@@ -19,6 +19,8 @@ import (
 type Case struct {
 	preemption.ClusterState
 	Preemptor *preemption.Pod
+	// Respects says that the decision has BudgetsRespected, which reads a PDB's selector as the Eviction API does.
+	Respects bool
 }
 
 // GPU is the only resource that the rules know beside cpu and memory.
@@ -33,6 +35,17 @@ var releases = preemption.Releases()
 
 // Before reports whether the release is older than a minor, such as "1.37".
 func (w Case) Before(minor string) bool { return w.Minor().String() < minor }
+
+// ForVictims returns the release whose rules groups, PDBs and terminating victims follow.
+func (w Case) ForVictims() preemption.Release {
+	if w.AsKubeScheduler {
+		return w.Minor()
+	}
+	return releases[len(releases)-1]
+}
+
+// VictimsBefore is Before for that release.
+func (w Case) VictimsBefore(minor string) bool { return w.ForVictims().String() < minor }
 
 func (w Case) PodsOn(n *preemption.Node) []*preemption.Pod {
 	return Filtered(w.Pods, func(p *preemption.Pod) bool { return p.NodeName == n.Name })
@@ -140,12 +153,45 @@ func twinClash(a, b preemption.HostPort) bool {
 // FitsTwice is the fit test with nominated pods, then without.
 func (w Case) FitsTwice(n *preemption.Node, pods []*preemption.Pod) preemption.Status {
 	held := Filtered(w.NominatedTo(n), func(p *preemption.Pod) bool {
-		return p.Priority >= w.Preemptor.Priority && !w.IsPreemptor(p)
+		return w.HoldsAt(p) >= w.Preemptor.Priority && !w.IsPreemptor(p)
 	})
 	if s := w.fits(n, slices.Concat(pods, held)); !s.Fits() {
 		return s
 	}
 	return w.fits(n, pods)
+}
+
+// Displaces reports whether some nominee of a node lacks what the preemptor takes, once the terminating pods are gone.
+func (w Case) Displaces(n *preemption.Node) bool {
+	nominees := Filtered(w.NominatedTo(n), func(p *preemption.Pod) bool { return !w.IsPreemptor(p) })
+	slices.SortFunc(nominees, func(a, b *preemption.Pod) int {
+		return cmp.Or(cmp.Compare(w.HoldsAt(b), w.HoldsAt(a)), strings.Compare(a.UID, b.UID), strings.Compare(a.String(), b.String()))
+	})
+	running := Filtered(w.PodsOn(n), func(p *preemption.Pod) bool { return p.Termination == preemption.NotTerminating })
+	for i, nominee := range nominees {
+		contested := preemption.Pod{Requests: preemption.Resources{}}
+		for name, amount := range nominee.Requests {
+			if w.Preemptor.Requests[name] > 0 {
+				contested.Requests[name] = amount
+			}
+		}
+		clashes := func(a preemption.HostPort) bool {
+			return slices.ContainsFunc(w.Preemptor.HostPorts, func(b preemption.HostPort) bool { return twinClash(a, b) })
+		}
+		staying := slices.Concat(running, nominees[:i], []*preemption.Pod{w.Preemptor})
+		if !(Case{Preemptor: &contested}).hasRoom(n, staying).Fits() || slices.ContainsFunc(nominee.HostPorts, clashes) {
+			return true
+		}
+	}
+	return false
+}
+
+// HoldsAt returns the priority of a nomination. By the library's own rules the pod's group raises it.
+func (w Case) HoldsAt(p *preemption.Pod) int32 {
+	if groups := w.ancestry(p); !w.AsKubeScheduler && len(groups) > 0 {
+		return max(p.Priority, groups[0].priority)
+	}
+	return p.Priority
 }
 
 // IsPreemptor goes by UID, or by name where one has none.
@@ -193,15 +239,18 @@ func (w Case) ancestry(p *preemption.Pod) []twinGroup {
 // kind and the pod's effective priority.
 func (w Case) UnitOf(p *preemption.Pod) (unit string, v preemption.Victim) {
 	v = preemption.Victim{Priority: p.Priority}
-	if w.Before("1.37") {
+	if w.VictimsBefore("1.37") {
 		return "", v
 	}
-	if w.Minor() == preemption.Release137 && p.Group != "" {
+	if w.ForVictims() == preemption.Release137 && p.Group != "" {
 		v.Kind = preemption.KindPodGroup
 	}
 	for _, g := range w.ancestry(p) {
-		if w.Minor() == preemption.Release137 {
+		if w.ForVictims() == preemption.Release137 {
 			v.Priority = g.priority
+		}
+		if !w.AsKubeScheduler && g.priority != 0 {
+			v.Priority = max(v.Priority, g.priority)
 		}
 		if g.mode == preemption.DisruptAll {
 			unit, v.Kind, v.Group = fmt.Sprint(p.Namespace, g.kind, g.name), g.kind, g.name
@@ -311,7 +360,7 @@ func (w Case) Violations(victims []*preemption.Victim) []int {
 				if !w.Covers(b, p) || slices.Contains(b.Disrupted, p.Name) {
 					continue
 				}
-				if violates && !w.Before("1.37") {
+				if violates && !w.VictimsBefore("1.37") {
 					continue // stopped at the first budget overdrawn
 				}
 				used[b]++
@@ -330,7 +379,7 @@ func (w Case) Covers(b *preemption.PodDisruptionBudget, p *preemption.Pod) bool 
 		return false
 	}
 	conditions := len(b.Selector.MatchLabels) + len(b.Selector.MatchExpressions)
-	if (conditions == 0 || len(p.Labels) == 0) && w.Before("1.38") {
+	if (conditions == 0 || len(p.Labels) == 0) && w.VictimsBefore("1.38") && !w.Respects {
 		return false
 	}
 	return Matches(b.Selector, p.Labels)

@@ -26,7 +26,7 @@ func Decision(r *preemption.Result, err error) string {
 // Describe writes out a cluster: its release and all of its objects.
 func Describe(c *preemption.Cluster) string {
 	state := c.State()
-	s := "release " + state.Release.String()
+	s := fmt.Sprintf("release %s, as kube-scheduler %t", state.Release, state.AsKubeScheduler)
 	for _, n := range state.Nodes {
 		s += fmt.Sprintf("\nnode %+v", *n)
 	}

@@ -1,6 +1,11 @@
 package world
 
-import "example.com/preemption"
+import (
+	"context"
+	"slices"
+
+	"example.com/preemption"
+)
 
 // Evaluators are the default one and one with hooks or filters of its own.
 func (w *World) Evaluators() []*preemption.Evaluator {
@@ -115,4 +120,25 @@ func steady(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim)
 		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"x stays"}}
 	}
 	return preemption.Status{}
+}
+
+// ReferenceFor returns a copy of an evaluator that searches for the same victims once a test has hidden its filters from
+// the engine. By default a hidden filter counts as a hook, and hooks get a narrower search than the best one.
+func ReferenceFor(e *preemption.Evaluator, c *preemption.Cluster) preemption.Evaluator {
+	reference, state := *e, c.State()
+	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
+	if state.AsKubeScheduler || len(state.Queues) > 0 || slices.ContainsFunc(state.PodGroups, elastic) {
+		return reference
+	}
+
+	// A refusal is exact only if the best victims were searched for.
+	probe := *e
+	probe.Sampling, probe.Trace, probe.Statuses = nil, nil, func(*preemption.Node) (preemption.Status, bool) {
+		return preemption.Status{Code: preemption.Unschedulable}, true
+	}
+	empty, _ := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}})
+	if r, err := probe.Preempt(context.Background(), empty, &preemption.Pod{Name: "probe"}); err == nil && r.Exact {
+		reference.Victims = preemption.VictimsBest
+	}
+	return reference
 }

@@ -84,7 +84,7 @@ func (w *World) Extreme(r preemption.Release) (*Extreme, preemption.ClusterState
 			Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "x"}},
 		})
 	}
-	return x, s
+	return x, underEitherRules(s)
 }
 
 // amount is up to so many units, give or take one.

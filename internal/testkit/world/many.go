@@ -48,7 +48,7 @@ func (w *World) ManyNodes(r preemption.Release) preemption.ClusterState {
 			s.DisruptionBudgets = append(s.DisruptionBudgets, b)
 		}
 	}
-	return s
+	return underEitherRules(s)
 }
 
 func manyPriorities() []int32 {

@@ -1,0 +1,245 @@
+package twins
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/size"
+	"example.com/preemption/internal/testkit/world"
+)
+
+// A living cluster is crowded, and has replicas, stuck pods, earlier victims and pending replacements. A test changes it by
+// random updates, and by committing its own decisions.
+type living struct {
+	seeded
+	*world.World
+	cluster *preemption.Cluster
+	world.Question
+}
+
+// forLivingClusters asks eight questions of each cluster, with updates between them.
+func forLivingClusters(t *testing.T, seeds int, adjust func(*world.World, *world.Question), ask func(*living)) {
+	for seed := range uint64(seeds) {
+		w := world.New(world.Seeded(seed, 41))
+		w.Workloads = true
+		q := w.Crowded()
+		adjust(w, &q)
+		x := &living{seeded{t, seed}, w, fixture.NewCluster(t, q.State), q}
+		for range 8 {
+			ask(x)
+			x.moveOn()
+		}
+	}
+}
+
+// moveOn carries out the decision, and gives its victims pending replacements.
+func (x *living) moveOn() {
+	if r, err := x.Evaluator.Preempt(x.Context(), x.cluster, x.Question.Pod); err == nil && x.cluster.Commit(r) == nil {
+		for _, victim := range r.Delete {
+			replacement := victim.Clone()
+			replacement.Name, replacement.UID, replacement.NodeName = victim.Name+"-again", "", ""
+			if err := x.cluster.AddPod(replacement); err != nil && x.cluster.Pod(victim.Namespace, replacement.Name) == nil {
+				x.Fatalf("%v", err)
+			}
+		}
+	}
+	for range x.Choose(3) {
+		x.Change(x.cluster)
+	}
+	if last := x.Question.Pod; !x.OneIn(4) { // a sibling, or else the same pod again
+		p := last.Clone()
+		p.Name, p.UID, p.NominatedNode = last.Name+"+", "", ""
+		x.Question.Pod = p
+	}
+}
+
+func (x *living) rebuilt(change func(*preemption.ClusterState)) *preemption.Cluster {
+	state := x.cluster.State()
+	change(&state)
+	return fixture.NewCluster(x.T, state)
+}
+
+func (x *living) decision(e *preemption.Evaluator, c *preemption.Cluster) string {
+	return world.Decision(e.Preempt(fixture.Strict(x.T), c, x.Question.Pod))
+}
+
+func (x *living) plan(e *preemption.Evaluator, c *preemption.Cluster, planner preemption.Planner) string {
+	r, err := e.PreemptGroup(fixture.Strict(x.T), c, x.Question.Gang, planner)
+	if err != nil {
+		return err.Error()
+	}
+	return r.Explain()
+}
+
+func (x *living) wantSame(what, got, want string) {
+	x.Helper()
+	if got != want {
+		x.Fatalf("%s\n%s\npreemptor %+v\n got: %s\nwant: %s", what, world.Describe(x.cluster), *x.Question.Pod, got, want)
+	}
+}
+
+// All of the library's own rules follow from the cluster's objects, whatever was decided before.
+func TestOwnRulesGiveOneAnswer(t *testing.T) {
+	t.Parallel()
+	reasons := map[string]int{}
+	byDefault := func(w *world.World, q *world.Question) {
+		q.State.AsKubeScheduler, q.Evaluator.Victims = false, preemption.VictimsReprieve
+	}
+	forLivingClusters(t, size.Of(600, 8000), byDefault, func(x *living) {
+		e, c, p := &x.Evaluator, x.cluster, x.Question.Pod
+		r, err := e.Preempt(fixture.Strict(t), c, p)
+		want, rebuilt := world.Decision(r, err), x.rebuilt(func(*preemption.ClusterState) {})
+		x.wantSame("a clone", x.decision(e, c.Clone()), want)
+		x.wantSame("a rebuilt cluster", x.decision(e, rebuilt), want)
+		x.wantSame("the gang in a rebuilt cluster", x.plan(e, rebuilt, nil), x.plan(e, c, nil))
+		examination, errExamine := e.Examine(fixture.Strict(t), c, p)
+		if err != nil || errExamine != nil {
+			x.wantSame("Examine", fmt.Sprint(errExamine), fmt.Sprint(err))
+			return
+		}
+		x.wantSame("Examine", world.Decision(&examination.Result, nil), want)
+		x.wantSame("Exact of Examine", fmt.Sprint(examination.Exact), fmt.Sprint(r.Exact))
+		compareTwins(x.seeded, e, c, p)
+		for _, reason := range furtherSearches {
+			if strings.Contains(examination.DecidedBy, reason) {
+				reasons[reason]++
+			}
+		}
+	})
+	t.Log(reasons)
+	if len(reasons) < size.ByLevel(2, len(furtherSearches), len(furtherSearches)) {
+		t.Errorf("the decisions have only the reasons %v, want all of %q", reasons, furtherSearches)
+	}
+}
+
+var furtherSearches = []string{"the last replica", "no owner", "the unique pod", "an earlier decision"}
+
+func TestContrastIsTheAnswerOfAClusterWithTheSwitch(t *testing.T) {
+	t.Parallel()
+	differences := 0
+	anyRelease := func(w *world.World, q *world.Question) {
+		q.State.Release, q.State.AsKubeScheduler = world.Pick(w, preemption.Releases()...), w.OneIn(4)
+	}
+	forLivingClusters(t, size.Of(400, 8000), anyRelease, func(x *living) {
+		e, plain := x.Evaluator, x.Evaluator
+		plain.Victims, plain.Budgets, plain.Orders, plain.AnyPriority = preemption.VictimsReprieve, preemption.BudgetsAsUpstream, nil, false
+		want := x.decision(&plain, x.rebuilt(func(s *preemption.ClusterState) { s.AsKubeScheduler = true }))
+		before := x.decision(&e, x.cluster)
+		e.Contrast = true
+		r, err := e.Preempt(t.Context(), x.cluster, x.Question.Pod)
+		if err != nil {
+			if !strings.HasPrefix(before, "error") {
+				x.wantSame("the error of the contrast", world.Decision(nil, err), want)
+			}
+			return
+		}
+		x.wantSame("the decision beside its contrast", world.Decision(r, nil), before)
+		if r.Contrast != nil {
+			x.wantSame("the contrast", world.Decision(r.Contrast.Upstream, nil), want)
+			if want != before {
+				differences++
+			}
+		}
+	})
+	if differences < size.Least(200) {
+		t.Errorf("only %d decisions differ from their contrast", differences)
+	}
+}
+
+// Before 1.38 kube-scheduler ignores an empty selector, and pods without labels. A respected PDB covers them all the same.
+func TestRespectedPDBsFailClosedWithTheSwitch(t *testing.T) {
+	t.Parallel()
+	protected := 0
+	before138 := func(w *world.World, q *world.Question) {
+		q.State.AsKubeScheduler, q.State.Release = true, world.Pick(w, preemption.Release134, preemption.Release136, preemption.Release137)
+		q.Evaluator.Budgets, q.Evaluator.Extenders = preemption.BudgetsRespected, nil
+		q.State.DisruptionBudgets = append(q.State.DisruptionBudgets, &preemption.PodDisruptionBudget{
+			Namespace: "a", Name: "all", Allowed: int32(w.Choose(4)), Selector: &preemption.Selector{},
+		})
+	}
+	forLivingClusters(t, size.Of(300, 6000), before138, func(x *living) {
+		e, c, p := &x.Evaluator, x.cluster, x.Question.Pod
+		compareTwins(x.seeded, e, c, p)
+		if r, err := e.Preempt(t.Context(), c, p); err == nil {
+			x.wantNoOverdraft("Preempt", r.Delete)
+			x.wantCharged(r)
+		}
+		for _, planner := range []preemption.Planner{nil, preemption.BestPlacement{}} {
+			if r, err := e.PreemptGroup(t.Context(), c, x.Question.Gang, planner); err == nil {
+				x.wantNoOverdraft("PreemptGroup", r.Delete)
+			}
+		}
+		protected += x.checkNodeCases()
+	})
+	if protected < size.Least(200) {
+		t.Errorf("only %d nodes have protected pods", protected)
+	}
+}
+
+// charges counts the pods whose eviction the Eviction API would charge to a PDB.
+func charges(b *preemption.PodDisruptionBudget, pods []*preemption.Pod) (count int32) {
+	for _, p := range pods {
+		selects := b.Selector != nil && b.Selector.Validate() == nil && b.Selector.Matches(p.Labels)
+		if selects && p.Namespace == b.Namespace && !slices.Contains(b.Disrupted, p.Name) {
+			count++
+		}
+	}
+	return count
+}
+
+func (x *living) wantNoOverdraft(way string, evicted []*preemption.Pod) {
+	for _, b := range x.cluster.DisruptionBudgets() {
+		if charges(b, evicted) > max(b.Allowed, 0) {
+			x.Fatalf("%s evicts %v, but %v allows %d\n%s", way, evicted, b, b.Allowed, world.Describe(x.cluster))
+		}
+	}
+}
+
+// wantCharged commits a decision to a clone, and to one in which the PDBs allow nothing any more.
+func (x *living) wantCharged(r *preemption.Result) {
+	after, spent, isCharged := x.cluster.Clone(), x.cluster.Clone(), false
+	if len(r.Delete) == 0 || after.Commit(r) != nil {
+		return
+	}
+	for i, b := range x.cluster.DisruptionBudgets() {
+		x.wantSame("what "+b.String()+" allows", fmt.Sprint(after.DisruptionBudgets()[i].Allowed), fmt.Sprint(b.Allowed-charges(b, r.Delete)))
+		none := *b
+		none.Allowed, isCharged = 0, isCharged || charges(b, r.Delete) > 0
+		if err := spent.SetBudget(&none); err != nil {
+			x.Fatalf("%v", err)
+		}
+	}
+	x.wantSame("whether spent PDBs refuse the commit", fmt.Sprint(spent.Commit(r) != nil), fmt.Sprint(isCharged))
+}
+
+// checkNodeCases selects on each node, with the PDBs that Cluster.NodeCase lists and with all. It counts the nodes with protected pods.
+func (x *living) checkNodeCases() (protected int) {
+	filters, err := preemption.All(preemption.DefaultFilters()...).Prepare(x.Question.Pod, x.cluster)
+	if err != nil {
+		return 0
+	}
+	for _, n := range x.cluster.Nodes() {
+		var selections []string
+		for _, budgets := range [][]*preemption.PodDisruptionBudget{nil, x.cluster.DisruptionBudgets()} {
+			k, err := x.cluster.NodeCase(x.Question.Pod, n, filters)
+			if err != nil {
+				return 0 // there are tenants
+			}
+			if k.BudgetPolicy = preemption.BudgetsRespected; budgets != nil {
+				k.Budgets = budgets
+			}
+			s, err := preemption.SelectVictimsOnNode(k)
+			if err != nil {
+				x.Fatalf("%v", err)
+			}
+			x.wantNoOverdraft("SelectVictimsOnNode", (&preemption.Candidate{Victims: s.Victims}).Pods())
+			selections, protected = append(selections, fmt.Sprint(s.Victims, s.Status)), protected+min(len(s.Protected), 1)
+		}
+		x.wantSame("the selection on node "+n.Name, selections[0], selections[1])
+	}
+	return protected
+}
