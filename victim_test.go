@@ -80,7 +80,7 @@ func TestVictims(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			nodes := []*preemption.Node{{Name: "a"}, {Name: "b"}}
-			state := preemption.ClusterState{Release: test.release, Nodes: nodes, PodGroups: groups, CompositePodGroups: composites}
+			state := preemption.ClusterState{Release: test.release, AsKubeScheduler: true, Nodes: nodes, PodGroups: groups, CompositePodGroups: composites}
 			for _, p := range test.pods {
 				state.Pods = append(state.Pods, &preemption.Pod{Name: p.name, UID: p.name, NodeName: p.node, Group: p.group, Priority: p.priority})
 			}

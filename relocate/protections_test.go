@@ -42,7 +42,7 @@ func TestProtectedPodDoesNotMove(t *testing.T) {
 		"a static pod":      func(_ *preemption.ClusterState, p *preemption.Pod) { p.Owner.Kind = "Node" },
 		"a DaemonSet's pod": func(_ *preemption.ClusterState, p *preemption.Pod) { p.Owner.Kind = "DaemonSet" },
 		"a pod of a critical group": func(s *preemption.ClusterState, p *preemption.Pod) {
-			s.AsKubeScheduler, s.PodGroups, p.Group = false, []*preemption.PodGroup{{Name: "g", Priority: 2e9}}, "g"
+			s.PodGroups, p.Group = []*preemption.PodGroup{{Name: "g", Priority: 2e9}}, "g"
 		},
 	} {
 		for protected := range 2 {

@@ -73,9 +73,9 @@ func TestCommitMarksTerminatingVictims(t *testing.T) {
 		preemption.Release135: preemption.OutcomePreempt,
 	} {
 		c, err := preemption.NewCluster(preemption.ClusterState{
-			Release: release,
-			Nodes:   []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
-			Pods:    []*preemption.Pod{{Name: "leaving", NodeName: "n", Termination: preemption.TerminatingOther}},
+			Release: release, AsKubeScheduler: true,
+			Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
+			Pods:  []*preemption.Pod{{Name: "leaving", NodeName: "n", Termination: preemption.TerminatingOther}},
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -62,6 +62,9 @@ func TestFilterRunsAreAllRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if searched := x.Outcome == preemption.OutcomePreempt || x.Outcome == preemption.OutcomeUnhelpful; searched && !c.State().AsKubeScheduler {
+				examine["Fits"] -= r.FilterRuns // Examine repeats the search of Preempt to agree with it, and counts only its own
+			}
 			if r.FilterRuns != preempt["Fits"] || x.FilterRuns != examine["Fits"] {
 				t.Errorf("seed %d: %d and %d filter runs, want %d and %d", seed, r.FilterRuns, x.FilterRuns, preempt["Fits"], examine["Fits"])
 			}

@@ -93,6 +93,7 @@ func TestExtenders(t *testing.T) {
 	}
 	for _, test := range tests {
 		cluster, preemptor := fixture.TwoEach(t)
+		cluster = fixture.AsKubeScheduler(t, cluster)
 		e := preemption.Evaluator{Filters: []preemption.Filter{fixture.OnePod{}}, Extenders: test.extenders}
 		for name, ask := range fixture.BothWays(&e) {
 			r, err := ask(t.Context(), cluster, preemptor)
@@ -167,9 +168,9 @@ func TestNothingToEvict(t *testing.T) {
 	}
 	for _, test := range tests {
 		cluster := fixture.NewCluster(t, preemption.ClusterState{
-			Release: test.release,
-			Nodes:   []*preemption.Node{{Name: "n0"}},
-			Pods:    []*preemption.Pod{{Namespace: "ns", Name: "a", NodeName: "n0"}},
+			Release: test.release, AsKubeScheduler: true,
+			Nodes: []*preemption.Node{{Name: "n0"}},
+			Pods:  []*preemption.Pod{{Namespace: "ns", Name: "a", NodeName: "n0"}},
 		})
 		e := preemption.Evaluator{Filters: []preemption.Filter{}, Statuses: statuses, Extenders: test.extenders}
 		for name, ask := range fixture.BothWays(&e) {

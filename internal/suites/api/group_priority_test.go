@@ -14,7 +14,7 @@ func TestGroupThatLowersItsPodsGetsAWarning(t *testing.T) {
 	for _, tc := range []struct {
 		name         string
 		group        preemption.PodGroup
-		custom       bool
+		ownRules     bool
 		queues       []*preemption.Queue
 		loweredIn137 bool
 	}{
@@ -24,13 +24,13 @@ func TestGroupThatLowersItsPodsGetsAWarning(t *testing.T) {
 		{name: "queues", queues: []*preemption.Queue{{Name: "unused"}}, loweredIn137: true},
 		{name: "a high parent", group: preemption.PodGroup{Parent: "high"}},
 		{name: "the pods' priority", group: preemption.PodGroup{Priority: 5000}},
-		{name: "custom groups", custom: true},
+		{name: "the default rules", ownRules: true},
 	} {
 		for _, release := range []preemption.Release{preemption.Release134, preemption.Release136, preemption.Release137, preemption.Release138} {
 			t.Run(fmt.Sprint(tc.name, "/", release), func(t *testing.T) {
 				tc.group.Name = "job"
 				c := fixture.NewCluster(t, preemption.ClusterState{
-					Release: release, AsKubeScheduler: !tc.custom, Queues: tc.queues, PodGroups: []*preemption.PodGroup{&tc.group},
+					Release: release, AsKubeScheduler: !tc.ownRules, Queues: tc.queues, PodGroups: []*preemption.PodGroup{&tc.group},
 					CompositePodGroups: []*preemption.CompositePodGroup{{Name: "low"}, {Name: "high", Priority: 5000}},
 					Nodes:              []*preemption.Node{{Name: "a", Allocatable: preemption.Resources{preemption.PodCount: 1}}},
 					Pods:               []*preemption.Pod{{Name: "worker", NodeName: "a", Group: "job", Priority: 5000}},

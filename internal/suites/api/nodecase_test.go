@@ -221,10 +221,9 @@ func TestVictimsOfAViewThatEmbedsACluster(t *testing.T) {
 }
 
 // The nominee's own priority is below the preemptor's, so only its group lets it keep its place.
-func TestNodeCaseGivesANomineeThePriorityOfItsCustomGroup(t *testing.T) {
+func TestNodeCaseGivesANomineeThePriorityOfItsGroup(t *testing.T) {
 	for groupPriority, want := range map[int32]string{0: "[/web]", 10: "[PodGroup /pair /web]"} {
 		s, urgent := pairOnTwoNodes()
-		s.AsKubeScheduler = false
 		s.PodGroups = append(s.PodGroups, &preemption.PodGroup{Name: "next", Priority: groupPriority})
 		s.Pods[0].Priority, s.Pods[1].Priority, s.PodGroups[0].Priority = 3, 3, 3
 		s.Pods[4].Priority, s.Pods[4].Group, urgent.Requests[preemption.CPU] = 0, "next", 2

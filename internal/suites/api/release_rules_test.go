@@ -58,7 +58,7 @@ func newProbe(t *testing.T, release preemption.Release) *probe {
 			Labels: map[string]string{"app": name}, Requests: preemption.Resources{preemption.CPU: cpu}}
 	}
 	p := &probe{t: t, low: pod("low", "a", 1, 1), high: pod("high", "a", 2, 1), preemptor: pod("new", "", 9, 2)}
-	p.state = preemption.ClusterState{Release: release, Pods: []*preemption.Pod{p.low, p.high}}
+	p.state = preemption.ClusterState{Release: release, AsKubeScheduler: true, Pods: []*preemption.Pod{p.low, p.high}}
 	p.node = p.addNode("a", 2)
 	return p
 }

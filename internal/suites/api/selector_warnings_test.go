@@ -13,7 +13,7 @@ func withoutLabel(key string) *preemption.Selector {
 	return &preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: key, Operator: preemption.SelectorDoesNotExist}}}
 }
 
-// Each PDB selects the only pod and allows nothing. There has to be a warning exactly if that pod is evicted anyway.
+// Each PDB selects the only pod and allows nothing. There has to be a warning exactly if its eviction is no violation.
 func TestAPDBThatMissesASelectedPodGetsAWarning(t *testing.T) {
 	web := map[string]string{"app": "web"}
 	for name, test := range map[string]struct {
@@ -29,17 +29,24 @@ func TestAPDBThatMissesASelectedPodGetsAWarning(t *testing.T) {
 	} {
 		for _, release := range append(preemption.Releases(), preemption.ReleaseNewest) {
 			s := replicas(1)
-			s.Release = release
+			s.Release, s.AsKubeScheduler = release, true
 			s.Pods[0].Labels = test.labels
 			s.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "all", Selector: test.selector}}
 			c := fixture.NewCluster(t, s)
-			victims := mustPreempt(t, &preemption.Evaluator{Budgets: preemption.BudgetsRespected}, c, oneCPU("urgent", 9)).Delete
+			violations := mustPreempt(t, new(preemption.Evaluator), c, oneCPU("urgent", 9)).Violations
 			warnings, want := c.Warnings(), 0
 			if test.before138 != "" && release.Before(preemption.Release138) {
 				want = 1
 			}
-			if len(victims) != want || len(warnings) != want {
-				t.Errorf("%s in %v: the victims are %v and the warnings %v, want %d of each", name, release, victims, warnings, want)
+			if violations != 1-want || len(warnings) != want {
+				t.Errorf("%s in %v: %d violations and the warnings %v, want %d warnings", name, release, violations, warnings, want)
+			}
+			if r := mustPreempt(t, &preemption.Evaluator{Budgets: preemption.BudgetsRespected}, c, oneCPU("urgent", 9)); len(r.Delete) > 0 {
+				t.Errorf("%s in %v: %v are evicted under a respected PDB", name, release, r.Delete)
+			}
+			s.AsKubeScheduler = false
+			if own := fixture.NewCluster(t, s); len(own.Warnings()) > 0 || mustPreempt(t, new(preemption.Evaluator), own, oneCPU("urgent", 9)).Violations != 1 {
+				t.Errorf("%s in %v: by default the PDB does not cover the pod, or has the warnings %v", name, release, own.Warnings())
 			}
 			for _, w := range warnings {
 				if w.Kind != preemption.WarnBadSelector || !strings.Contains(w.Problem, test.before138) {
@@ -63,7 +70,7 @@ func TestPodsWithoutLabelsGetAWarningOnlyIfAPDBSelectsThem(t *testing.T) {
 		"an invalid selector": {"", withoutLabel("-"), "is not valid"},
 	} {
 		s := replicas(3)
-		s.Release = preemption.Release137
+		s.Release, s.AsKubeScheduler = preemption.Release137, true
 		for _, p := range s.Pods {
 			p.Labels = nil
 		}

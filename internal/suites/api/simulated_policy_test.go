@@ -61,7 +61,7 @@ func TestGuaranteedBorrowerAndByPrioritySettle(t *testing.T) {
 
 // The cheap pod has the higher priority, so the default orders spare it.
 func TestSimulationFollowsCostAndReplacementsKeepIt(t *testing.T) {
-	s := preemption.ClusterState{Queues: []*preemption.Queue{{Name: "q"}}}
+	s := preemption.ClusterState{AsKubeScheduler: true, Queues: []*preemption.Queue{{Name: "q"}}}
 	for i, cost := range []int64{3, 2} {
 		p := owned(tenantPod([]string{"costly", "cheap"}[i], "q", fmt.Sprint("n", i), int32(i), 1))
 		p.Cost = cost

@@ -19,6 +19,7 @@ func TestTraceIsInNodeOrder(t *testing.T) {
 	}
 	budget := &preemption.PodDisruptionBudget{Namespace: "ns", Name: "all", Selector: &preemption.Selector{}}
 	c := fixture.NewCluster(t, preemption.ClusterState{
+		AsKubeScheduler: true,
 		Nodes: []*preemption.Node{
 			{Name: "cordoned", Allocatable: room, Unschedulable: true},
 			{Name: "mixed", Allocatable: room},

@@ -130,7 +130,7 @@ func TestAConflictingMemberCountsAtItsGroupsPriority(t *testing.T) {
 	noisy := noisyPod("large", 500)
 	noisy.Group = "job"
 	wantNoiseEvicted(t, &preemption.Evaluator{}, preemption.ClusterState{
-		Release: preemption.Release137, Pods: []*preemption.Pod{noisy}, PodGroups: []*preemption.PodGroup{{Name: "job", Priority: 1}},
+		Release: preemption.Release137, AsKubeScheduler: true, Pods: []*preemption.Pod{noisy}, PodGroups: []*preemption.PodGroup{{Name: "job", Priority: 1}},
 	})
 }
 

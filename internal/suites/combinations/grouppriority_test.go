@@ -42,7 +42,7 @@ func TestGroupPriorityOfZeroRaisesNobody(t *testing.T) {
 }
 
 func TestGroupsRaiseTheirPodsOnlyWhileThereAreTenants(t *testing.T) {
-	c, equal := cluster(t, raisedJob(preemption.DisruptSingle, 100, 0)), pod("equal", "", "", 50, gpus(8))
+	c, equal := cluster(t, asKubeScheduler(raisedJob(preemption.DisruptSingle, 100, 0))), pod("equal", "", "", 50, gpus(8))
 	wantDeleted(t, decide(t, c, equal), "job")
 	if err := c.SetQueue(queue("unused", nil)); err != nil {
 		t.Fatal(err)

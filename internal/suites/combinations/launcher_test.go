@@ -12,12 +12,13 @@ import (
 
 // beyondKubeScheduler yields each setting under which a gang's answer need not be kube-scheduler's.
 func beyondKubeScheduler(s state, try func(setting string, e preemption.Evaluator, s state)) {
-	custom, shared := s, s
-	custom.AsKubeScheduler, shared.Queues = false, list(queue("unused", nil))
+	s = asKubeScheduler(s)
+	own, shared := s, s
+	own.AsKubeScheduler, shared.Queues = false, list(queue("unused", nil))
 	acceptAll := func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
 		return preemption.Status{}
 	}
-	try("CustomGroups", byDefault, custom)
+	try("the default rules", byDefault, own)
 	try("tenants", byDefault, shared)
 	try("BudgetsRespected", preemption.Evaluator{Budgets: preemption.BudgetsRespected}, s)
 	try("Accept", preemption.Evaluator{Accept: acceptAll}, s)
@@ -34,7 +35,7 @@ func withLauncher(launcher, worker resources, workers int) *preemption.Gang {
 func TestLauncherLeavesTheEmptyNodesToItsWorkers(t *testing.T) {
 	s := state{Nodes: machines("a", "b", "c"), Pods: list(pod("notebook", "", "c", 0, size(1, 8)))}
 	g := withLauncher(size(0, 8), size(8, 90), 2)
-	wantDeleted(t, askPlanners(t, byDefault, cluster(t, s), g)[:1], "notebook")
+	wantDeleted(t, askPlanners(t, byDefault, cluster(t, asKubeScheduler(s)), g)[:1], "notebook")
 	beyondKubeScheduler(s, func(setting string, e preemption.Evaluator, s state) {
 		want(t, setting, askGang(t, e, cluster(t, s), g, nil).Outcome, preemption.OutcomeFits)
 	})
@@ -42,7 +43,7 @@ func TestLauncherLeavesTheEmptyNodesToItsWorkers(t *testing.T) {
 	// The manual's other remedy is to list the launcher last.
 	g.Required = 0
 	slices.Reverse(g.Members)
-	want(t, "launcher last", askGang(t, byDefault, cluster(t, s), g, nil).Outcome, preemption.OutcomeFits)
+	want(t, "launcher last", askGang(t, byDefault, cluster(t, asKubeScheduler(s)), g, nil).Outcome, preemption.OutcomeFits)
 }
 
 // The launcher and one worker fit as it is. An eviction would place no further worker.

@@ -141,6 +141,8 @@ func spreadOverHosts() (state, *preemption.Pod) {
 // The same for one pod with VictimsBest, and with tenants. kube-scheduler evicts the job.
 func TestNoRunningPodIsEvictedInVainForAPod(t *testing.T) {
 	s, member := spreadOverHosts()
+	wantNoPlan(t, decide(t, cluster(t, s), member))
+	s = asKubeScheduler(s)
 	answers := decide(t, cluster(t, s), member)
 	wantDeleted(t, answers[:1], "job")
 	wantNoPlan(t, answers[1:])

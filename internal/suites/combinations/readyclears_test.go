@@ -45,14 +45,14 @@ func TestAReadyMemberClearsNoNomination(t *testing.T) {
 		{"SpareLastReplicas", func(q *question) { q.evaluator.SpareLastReplicas = true }, ""},
 		{"Pack", func(q *question) { q.evaluator.Pack = gpu }, ""},
 		{"1.37", func(q *question) { q.state.Release = preemption.Release137 }, ""},
-		{"custom groups", func(q *question) { q.state.AsKubeScheduler = false }, "web"},
+		{"the default rules", func(q *question) { q.state.AsKubeScheduler = false }, "web"},
 		{"tenants", func(q *question) { q.state.Queues = list(queue("unused", nil)) }, "web"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			web := pod("web", "", "", 50, gpus(4))
 			web.NominatedNode = "a"
 			q := &question{
-				state: state{Nodes: machines("a", "b"), Pods: list(
+				state: state{AsKubeScheduler: true, Nodes: machines("a", "b"), Pods: list(
 					evicted(pod("old", "", "a", 10, gpus(4))), web, pod("batch", "", "b", 5, gpus(4)), pod("db", "", "b", 200, gpus(4)),
 				)},
 				gang: gang("job", 100, pod("first", "", "", 100, gpus(4)), pod("second", "", "", 100, gpus(4))),

@@ -35,28 +35,28 @@ func TestWhenAPreemptorClearsALowerNomination(t *testing.T) {
 		name             string
 		release          preemption.Release
 		queues           []*preemption.Queue
-		customGroups     bool
+		ownRules         bool
 		apiGPUs, running int64 // a lower pod runs on so many GPUs, and the deleted one has the others
 		byPod, byGang    int   // how often web's nomination is cleared
 	}{
-		{name: "1.34 marks the deleted pod", release: preemption.Release134, customGroups: true, apiGPUs: 4, byPod: 1},
-		{name: "1.35, room for both", release: preemption.Release135, customGroups: true, apiGPUs: 4},
+		{name: "1.34 marks no deleted pod by default", release: preemption.Release134, ownRules: true, apiGPUs: 4},
+		{name: "1.35, room for both", release: preemption.Release135, ownRules: true, apiGPUs: 4},
 		{name: "1.37, room for both", release: preemption.Release137, apiGPUs: 4},
 		{name: "1.38, room for both", release: preemption.Release138, apiGPUs: 4},
 		{name: "1.37, room for one", release: preemption.Release137, apiGPUs: 8},
 		{name: "1.38, room for one", release: preemption.Release138, apiGPUs: 8},
 		{name: "1.37, an eviction", release: preemption.Release137, apiGPUs: 8, running: 2, byPod: 1},
 		{name: "1.38, an eviction", release: preemption.Release138, apiGPUs: 8, running: 2, byPod: 1, byGang: 1},
-		{name: "custom groups, room for both", customGroups: true, apiGPUs: 4},
-		{name: "custom groups, room for one", customGroups: true, apiGPUs: 6, byGang: 1},
+		{name: "by default, room for both", ownRules: true, apiGPUs: 4},
+		{name: "by default, room for one", ownRules: true, apiGPUs: 6, byGang: 1},
 		{name: "tenants, room for both", queues: team, apiGPUs: 4},
-		{name: "tenants on 1.34, room for both", release: preemption.Release134, customGroups: true, queues: team, apiGPUs: 4},
+		{name: "tenants on 1.34, room for both", release: preemption.Release134, ownRules: true, queues: team, apiGPUs: 4},
 		{name: "tenants, room for one", queues: team, apiGPUs: 6, byPod: 1, byGang: 1},
 		{name: "tenants, an eviction", queues: team, apiGPUs: 8, running: 2, byPod: 1, byGang: 1},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			api, web := pod("api", "", "", 9, gpus(row.apiGPUs)), nominee("web", "", "a1", 5, gpus(4))
-			s := state{Release: row.release, Queues: row.queues, AsKubeScheduler: !row.customGroups, Nodes: machines("a1")}
+			s := state{Release: row.release, Queues: row.queues, AsKubeScheduler: !row.ownRules, Nodes: machines("a1")}
 			s.Pods = list(api, web, deleted(time.Minute, pod("old", "", "a1", 1, gpus(8-row.running))), pod("batch", "", "a1", 7, gpus(row.running)))
 			clearedInTenPasses := func(askForAPI func(*preemption.Cluster) []*preemption.Pod) (cleared int) {
 				c := cluster(t, s)

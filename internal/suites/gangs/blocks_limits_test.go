@@ -26,6 +26,7 @@ func (d damage) exceeds(o damage) bool {
 // damage asks BestPlacement.
 func (x *smallCase) damage(t *testing.T, ctx context.Context) (d damage) {
 	t.Helper()
+	x.state.AsKubeScheduler = true // so that only the case's own settings spare replicas
 	r, err := x.evaluator.PreemptGroup(ctx, x.cluster(t), x.gang, preemption.BestPlacement{})
 	if err != nil {
 		t.Fatal(err)

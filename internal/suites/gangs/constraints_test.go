@@ -101,11 +101,11 @@ func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 	preempted := 0
 	for seed := range uint64(size.Of(120, 3000)) {
 		c, g := constrainedCase(t, rand.New(rand.NewPCG(seed, 1)))
-		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), c, g, nil)
+		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, err := (&preemption.Evaluator{Filters: world.ByPods(nil)}).PreemptGroup(t.Context(), c, g, nil)
+		want, err := (&preemption.Evaluator{Filters: world.ByPods(nil)}).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -21,7 +21,7 @@ type gpuSite struct{ state *preemption.ClusterState }
 
 // newGPUSite runs eight pods on each GPU node, but only one on each of the last cheapNodes.
 func newGPUSite(racks, cheapNodes int) gpuSite {
-	s := gpuSite{&preemption.ClusterState{Release: preemption.Release137}}
+	s := gpuSite{&preemption.ClusterState{Release: preemption.Release137, AsKubeScheduler: true}}
 	for i := range 16 * racks {
 		pods := int64(8)
 		if i >= 16*racks-cheapNodes {

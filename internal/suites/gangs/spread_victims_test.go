@@ -82,7 +82,7 @@ func TestSpreadOverLowerPodsCostsOneVictimForEachMember(t *testing.T) {
 func ownSpreadCases() (cases []*smallCase) {
 	for _, budgets := range []preemption.BudgetPolicy{preemption.BudgetsAsUpstream, preemption.BudgetsRespected} {
 		x := manualsSpreadScene.build()
-		x.evaluator = preemption.Evaluator{Budgets: budgets}
+		x.evaluator, x.state.AsKubeScheduler = preemption.Evaluator{Budgets: budgets}, true
 		for _, m := range x.gang.Members {
 			m.Labels = map[string]string{"job": "train", "run": "urgent"}
 			m.Constraints.TopologySpread[0].Selector = labelled("run", "urgent")

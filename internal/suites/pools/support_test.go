@@ -78,7 +78,6 @@ func (s *scene) addPod(n *preemption.Node, cpus int64) *preemption.Pod {
 }
 
 func (s *scene) cluster(t testing.TB) *preemption.Cluster {
-	s.state.AsKubeScheduler = false
 	return fixture.NewCluster(t, s.state)
 }
 

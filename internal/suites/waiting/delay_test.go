@@ -8,7 +8,7 @@ import (
 
 func TestWhatIsWorthDelaying(t *testing.T) {
 	inGroupOf137 := func(x *rollout, ofPod, ofGroup int32) {
-		x.Release, x.batch.Priority, x.batch.Group = preemption.Release137, ofPod, "job"
+		x.Release, x.AsKubeScheduler, x.batch.Priority, x.batch.Group = preemption.Release137, true, ofPod, "job"
 		x.PodGroups = []*preemption.PodGroup{{Namespace: "shop", Name: "job", Priority: ofGroup}}
 	}
 	for _, tt := range []struct {
@@ -21,7 +21,7 @@ func TestWhatIsWorthDelaying(t *testing.T) {
 		{"a placeholder", func(x *rollout) { x.batch.Priority = -1 }, false},
 		{"a placeholder and a real victim", func(x *rollout) { x.Pods = append(x.Pods, pod("spare", "spare", -1, "n0")) }, true},
 		{"a pod that runs at its group's priority", func(x *rollout) {
-			x.batch.Priority, x.batch.Group, x.AsKubeScheduler = -1, "job", false
+			x.batch.Priority, x.batch.Group = -1, "job"
 			x.PodGroups = []*preemption.PodGroup{{Namespace: "shop", Name: "job", Priority: 10}}
 		}, true},
 		{"a placeholder that 1.37 raises to zero", func(x *rollout) { inGroupOf137(x, -1, 0) }, true},
