@@ -206,3 +206,19 @@ func TestRefusalCallsAPodStuckOnlyIfItIs(t *testing.T) {
 		}
 	}
 }
+
+// Waiting for the deleted pod would cost less, so the plan that evicts the running one is not the best.
+func TestAPlanThatAvoidsADeletedPodIsNotExact(t *testing.T) {
+	leaving := whole("leaving", "a", 0)
+	leaving.Termination = preemption.TerminatingOther
+	c := cluster(t, state{Nodes: machines("a", "b"), Pods: list(leaving, whole("batch", "b", 0))})
+	for _, x := range []struct {
+		planner preemption.Planner
+		deleted string
+		exact   bool
+	}{{nil, "batch", false}, {preemption.BestPlacement{}, "", true}} {
+		r := askGang(t, byDefault, c, gang("job", 50, whole("worker", "", 50)), x.planner)
+		want(t, "victims", listed(r.Delete), x.deleted)
+		want(t, "Exact", r.Exact, x.exact)
+	}
+}
