@@ -82,7 +82,8 @@ var settings = map[string]func(c *crowd) setting{
 		patience := oneOf(c, 30*time.Second, 2*time.Minute)
 		return func(e *preemption.Evaluator, now time.Time) { e.WaitFor = preemption.EndingWithin(now, patience) }
 	},
-	"CountNominees": always(func(e *preemption.Evaluator) { e.CountNominees = true }),
+	"CountNominees":  always(func(e *preemption.Evaluator) { e.CountNominees = true }),
+	"IgnoreSiblings": always(func(e *preemption.Evaluator) { e.IgnoreSiblings = true }),
 }
 
 var notOnN1 = []preemption.Extender{{

@@ -98,7 +98,7 @@ func TestCommitGroupRaisesOnlyThePriorityOfAGroup(t *testing.T) {
 		{name: "a missing group", ofGang: 100, after: list(&preemption.PodGroup{Namespace: "ns", Name: "job", Priority: 100})},
 		{name: "its member does not need it", ofGang: 100, ofMember: 100},
 		{name: "its member names none", ofGang: 100, nameless: true},
-		{name: "without custom groups", before: job(10), ofGang: 100, plain: true, after: job(10)},
+		{name: "as kube-scheduler", before: job(10), ofGang: 100, plain: true, after: job(10)},
 		{name: "a refused gang", before: job(10), ofGang: 100, refused: true, after: job(10)},
 	} {
 		t.Run(row.name, func(t *testing.T) {

@@ -28,13 +28,13 @@ func jobWithAStuckPod(queue string) state {
 	}
 }
 
-// everyKindOfCluster returns a state with kube-scheduler's rules, with custom groups and with queues, by the queue
+// everyKindOfCluster returns a state with kube-scheduler's rules, with the default ones and with queues, by the queue
 // that a preemptor is in.
 func everyKindOfCluster(of func(queue string) state) map[string][]state {
-	older, custom, shared := of(""), of(""), of("lab")
-	older.Release, custom.AsKubeScheduler = preemption.Release137, false
+	older, shared := asKubeScheduler(of("")), of("lab")
+	older.Release = preemption.Release137
 	shared.Queues = list(queue("ads", gpus(24)), queue("lab", nil))
-	return map[string][]state{"": {of(""), older, custom}, "ads": {shared, padded("lab", shared)}}
+	return map[string][]state{"": {asKubeScheduler(of("")), older, of("")}, "ads": {shared, asKubeScheduler(shared), padded("lab", shared)}}
 }
 
 func TestStuckPodDoesNotShieldItsGroup(t *testing.T) {

@@ -26,12 +26,12 @@ func TestNominationsComeToRest(t *testing.T) {
 		{Name: "a", Guarantee: preemption.Resources{"gpu": 12}}, {Name: "b", Guarantee: preemption.Resources{"gpu": 8}},
 	}
 	for name, state := range map[string]preemption.ClusterState{
-		"1.34":            {Release: preemption.Release134},
-		"1.37":            {Release: preemption.Release137},
-		"1.38":            {Release: preemption.Release138},
-		"custom groups":   {Release: preemption.Release137},
-		"tenants":         {Release: preemption.Release137, Queues: teams},
-		"tenants on 1.34": {Release: preemption.Release134, Queues: teams},
+		"1.34":                        {Release: preemption.Release134},
+		"kube-scheduler 1.37":         {Release: preemption.Release137, AsKubeScheduler: true},
+		"kube-scheduler 1.38":         {Release: preemption.Release138, AsKubeScheduler: true},
+		"1.37":                        {Release: preemption.Release137},
+		"kube-scheduler with tenants": {Release: preemption.Release137, AsKubeScheduler: true, Queues: teams},
+		"tenants on 1.34":             {Release: preemption.Release134, Queues: teams},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clusters, sharedWaits, chases := size.Of(100, 1500), 0, 0
