@@ -12,11 +12,11 @@ import (
 // and their first victim started late enough to win. The others are closed: the best only gets
 // better.
 func (x *search) unlikeBest(block int, mask uint64) uint64 {
-	// Others may have a say in who goes.
-	if !x.plain || !x.settledByLess() || !x.goesByRequests(x.bestNode) {
+	from, first, ok := x.partThatDecides()
+	if !ok {
 		return mask
 	}
-	best, from := &x.rows[x.bestNode], int(x.best[0])
+	best := &x.rows[x.bestNode]
 	for m := mask; m != 0; m &= m - 1 {
 		lane := bits.TrailingZeros64(m)
 		node := block*blockSize + lane
@@ -24,13 +24,39 @@ func (x *search) unlikeBest(block int, mask uint64) uint64 {
 		if !x.lacksLikeBest(node) || !r.endsLike(best, from) || !x.goesByRequests(node) {
 			continue
 		}
-		if first := len(r.residents) - len(best.residents) + from; r.residents[first].start < x.toWin(x.bestScore.Start, node) {
+		shift := len(r.residents) - len(best.residents)
+		if x.Policy.Best && r.below(x.Priority) != from+shift {
+			continue
+		}
+		if r.residents[first+shift].start < x.toWin(x.bestScore.Start, node) {
 			mask &^= 1 << lane
 			x.close(node)
 			x.Stats.Alike++
 		}
 	}
 	return mask
+}
+
+// partThatDecides returns from which resident on a row has to be like the best one, and which of those then bounds the
+// start. It reports false if others have a say in who goes.
+//
+// The greedy depends only on the residents from its first victim on. The best set depends on all that may go. Its first
+// victim is as late as any set of that cost allows, but a resident with the same start might have served too.
+func (x *search) partThatDecides() (from, first int, ok bool) {
+	switch {
+	case x.bestNode == none || x.Verify != VerifyNone || x.Blocked != nil || x.Spared != nil || !x.goesByRequests(x.bestNode):
+		return 0, 0, false
+	case x.plain && x.settledByLess():
+		return int(x.best[0]), int(x.best[0]), true
+	case !x.Policy.Best || x.Policy.Order != nil || !x.bestIsProved:
+		return 0, 0, false
+	}
+	r := &x.rows[x.bestNode]
+	first = int(x.best[0])
+	for first+1 < len(r.residents) && r.priorities[first+1] == r.priorities[first] && r.residents[first+1].start == x.bestScore.Start {
+		first++
+	}
+	return r.below(x.Priority), first, true
 }
 
 // goesByRequests reports whether what residents request alone decides who goes: neither
