@@ -473,3 +473,47 @@ func TestSparedWorkloadIsNamedBesideASearchThatEndsEarly(t *testing.T) {
 	}
 	t.Error("no search has ended early")
 }
+
+// The definitions of this package are those of settings. By default the pending pods take the place of RecentVictims.
+func TestDefaultDecidesAsTheSettingsWithPendingPodsAsRecentVictims(t *testing.T) {
+	t.Parallel()
+	changed := 0
+	for seed := range uint64(size.Of(200, 2000)) {
+		r := rand.New(rand.NewPCG(seed, 17))
+		state := tiedCluster(r)
+		if seed%3 == 0 {
+			mix(r, state.Pods)
+		}
+		withSettings := fixture.NewCluster(t, state)
+		state.AsKubeScheduler = false
+		c := fixture.NewCluster(t, state)
+		e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest}
+		for step := range 6 {
+			pod, forgetful := urgent(step, 1000+1000*r.Int64N(2)), e
+			forgetful.RecentVictims = nil
+			got, err := new(preemption.Evaluator).Preempt(t.Context(), c, pod)
+			check(t, err)
+			want := world.Decision(e.Preempt(t.Context(), withSettings, pod))
+			if world.Decision(got, nil) != want {
+				t.Fatalf("seed %d, step %d:\n got %s\nwant %s", seed, step, world.Decision(got, nil), want)
+			}
+			if world.Decision(forgetful.Preempt(t.Context(), withSettings, pod)) != want {
+				changed++
+			}
+			if got.Outcome != preemption.OutcomePreempt {
+				continue
+			}
+			carryOut(t, c, got)
+			carryOut(t, withSettings, got)
+			for _, victim := range got.Delete {
+				replacement := victim.Clone()
+				replacement.NodeName = ""
+				check(t, c.AddPod(replacement))
+			}
+			e.RecentVictims = append(e.RecentVictims, got.Delete...)
+		}
+	}
+	if changed < size.Least(30) {
+		t.Errorf("the pending pods change only %d decisions", changed)
+	}
+}

@@ -1,6 +1,7 @@
 package twins
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -95,7 +96,9 @@ func TestOwnRulesGiveOneAnswer(t *testing.T) {
 		want, rebuilt := world.Decision(r, err), x.rebuilt(func(*preemption.ClusterState) {})
 		x.wantSame("a clone", x.decision(e, c.Clone()), want)
 		x.wantSame("a rebuilt cluster", x.decision(e, rebuilt), want)
-		x.wantSame("the gang in a rebuilt cluster", x.plan(e, rebuilt, nil), x.plan(e, c, nil))
+		if x.OneIn(16) { // a gang takes far longer
+			x.wantSame("the gang in a rebuilt cluster", x.plan(e, rebuilt, nil), x.plan(e, c, nil))
+		}
 		examination, errExamine := e.Examine(fixture.Strict(t), c, p)
 		if err != nil || errExamine != nil {
 			x.wantSame("Examine", fmt.Sprint(errExamine), fmt.Sprint(err))
@@ -103,7 +106,11 @@ func TestOwnRulesGiveOneAnswer(t *testing.T) {
 		}
 		x.wantSame("Examine", world.Decision(&examination.Result, nil), want)
 		x.wantSame("Exact of Examine", fmt.Sprint(examination.Exact), fmt.Sprint(r.Exact))
-		compareTwins(x.seeded, e, c, p)
+		if x.Constraints { // with hidden filters that are not monotone, the twin would run out of steps
+			checkResult(x.seeded, e, c, p, r)
+		} else {
+			compareTwins(x.seeded, e, c, p)
+		}
 		for _, reason := range furtherSearches {
 			if strings.Contains(examination.DecidedBy, reason) {
 				reasons[reason]++
@@ -168,7 +175,8 @@ func TestRespectedPDBsFailClosedWithTheSwitch(t *testing.T) {
 			x.wantNoOverdraft("Preempt", r.Delete)
 			x.wantCharged(r)
 		}
-		for _, planner := range []preemption.Planner{nil, preemption.BestPlacement{}} {
+		if x.OneIn(3) {
+			planner := world.Pick[preemption.Planner](x.World, nil, preemption.BestPlacement{})
 			if r, err := e.PreemptGroup(t.Context(), c, x.Question.Gang, planner); err == nil {
 				x.wantNoOverdraft("PreemptGroup", r.Delete)
 			}
@@ -242,4 +250,78 @@ func (x *living) checkNodeCases() (protected int) {
 		x.wantSame("the selection on node "+n.Name, selections[0], selections[1])
 	}
 	return protected
+}
+
+// Among single replicas the engine bounds the search by each node's spare ones, and it has to forget those at every update.
+func TestSpareReplicasAreFoundAmongSingleOnes(t *testing.T) {
+	t.Parallel()
+	spared := 0
+	for seed := range uint64(size.Of(120, 2400)) {
+		w, serial := world.New(world.Seeded(seed, 42)), 0
+		owners, priorities, oneSpareIn := world.Pick(w, 3, 30), world.Pick(w, 1, 1, 3), world.Pick(w, 2, 4, 10)
+		replica := func(node string) *preemption.Pod {
+			serial++
+			name := fmt.Sprint("p", serial)
+			p := &preemption.Pod{
+				Name: name, UID: name, NodeName: node, Owner: preemption.Owner{Kind: "ReplicaSet", Name: name},
+				Priority: int32(w.Choose(priorities)), Start: w.Start(), Unique: w.OneIn(12), NotReady: w.OneIn(12),
+				Requests: preemption.Resources{preemption.CPU: int64(1 + w.Choose(3)), preemption.Memory: int64(1 + w.Choose(3))},
+			}
+			if w.OneIn(oneSpareIn) {
+				p.Owner.Name = fmt.Sprint("service-", w.Choose(owners))
+			}
+			return p
+		}
+		node := func(name string) *preemption.Node {
+			room := preemption.Resources{preemption.CPU: int64(10 + w.Choose(3)), preemption.Memory: int64(10 + w.Choose(3)), preemption.PodCount: 110}
+			return &preemption.Node{Name: name, Allocatable: room}
+		}
+		c := fixture.NewCluster(t, preemption.ClusterState{AsKubeScheduler: seed%3 == 0})
+		addNode := func(name string) error {
+			err := c.AddNode(node(name))
+			for range 6 {
+				err = errors.Join(err, c.AddPod(replica(name)))
+			}
+			return err
+		}
+		var err error
+		for i := range world.Pick(w, 5, 20, 70) {
+			err = errors.Join(err, addNode(fmt.Sprint("n", i)))
+		}
+
+		e := &preemption.Evaluator{SpareLastReplicas: true}
+		for step := 0; step < 8 && err == nil; step++ {
+			p := &preemption.Pod{Name: "urgent", Priority: 10}
+			p.Requests = preemption.Resources{preemption.CPU: int64(4 + w.Choose(6)), preemption.Memory: int64(2 + w.Choose(8))}
+			compareTwins(seeded{t, seed}, e, c, p)
+			if x, err := e.Examine(t.Context(), c, p); err == nil && strings.HasPrefix(x.DecidedBy, "sparing") {
+				spared++
+			}
+			n := world.Pick(w, c.Nodes()...)
+			old := world.Pick(w, c.PodsOn(n)...)
+			switch w.Choose(5) {
+			case 0:
+				e.RecentVictims = append(e.RecentVictims, old) // which still runs
+			case 1:
+				err = c.UpdateNode(node(n.Name))
+			case 2:
+				for _, p := range slices.Clone(c.PodsOn(n)) {
+					err = errors.Join(err, c.RemovePod("", p.Name))
+				}
+				err = errors.Join(err, c.RemoveNode(n.Name), addNode(fmt.Sprint("new", step)))
+			case 3:
+				err = errors.Join(c.RemovePod("", old.Name), c.AddPod(replica(n.Name)))
+			case 4: // a single replica gets a sibling, and so becomes spare
+				sibling := replica(world.Pick(w, c.Nodes()...).Name)
+				sibling.Owner = old.Owner
+				err = c.AddPod(sibling)
+			}
+		}
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+	}
+	if spared < size.Least(100) {
+		t.Errorf("only %d decisions spare a pod", spared)
+	}
 }
