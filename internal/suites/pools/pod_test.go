@@ -125,6 +125,7 @@ func TestIndexChangesNoDecision(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		setting := settings()[seed%4]
 		var s scene
+		s.state.AsKubeScheduler = seed/4%2 == 1
 		for range 100 + r.IntN(100) {
 			n := s.addNode(pick(r, "a", "b", "c"))
 			key, value := randomLabel(r)

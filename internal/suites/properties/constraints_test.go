@@ -36,9 +36,10 @@ func someOf[T any](w *constrainedWorld, draw func() T, counts ...int) []T {
 func newConstrainedWorld(t *rapid.T, lawful bool) *constrainedWorld {
 	w := &constrainedWorld{T: t, lawful: lawful}
 	state := preemption.ClusterState{
-		Release:    oneOf(w, preemption.Release137, preemption.Release138),
-		Namespaces: []*preemption.Namespace{w.namespace("a"), w.namespace("b")},
-		PodGroups:  []*preemption.PodGroup{{Namespace: "a", Name: "g", DisruptionMode: preemption.DisruptAll}},
+		AsKubeScheduler: rapid.Bool().Draw(t, "as kube-scheduler"),
+		Release:         oneOf(w, preemption.Release137, preemption.Release138),
+		Namespaces:      []*preemption.Namespace{w.namespace("a"), w.namespace("b")},
+		PodGroups:       []*preemption.PodGroup{{Namespace: "a", Name: "g", DisruptionMode: preemption.DisruptAll}},
 	}
 	for i := range oneOf(w, 2, 3, 5) {
 		n := w.node(fmt.Sprint("n", i))

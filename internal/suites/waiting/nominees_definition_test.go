@@ -80,21 +80,25 @@ func (x *burst) countedByDefinition() []*preemption.Pod {
 
 // unchanged is what rules 2 and 4 keep of the filters for the real cluster.
 type unchanged struct {
-	real    *preemption.Cluster
-	pod     *preemption.Pod
-	counted []*preemption.Pod
+	real     *preemption.Cluster
+	pod      *preemption.Pod
+	counted  []*preemption.Pod
+	hasRule4 bool
 }
 
 func (unchanged) Name() string { return "Unchanged" }
 
-func (u unchanged) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
+func (u unchanged) Prepare(p *preemption.Pod, _ preemption.View) (preemption.Prepared, error) {
+	if p.Name != u.pod.Name { // a nominee that the pod may displace
+		return nil, nil
+	}
 	return u, nil
 }
 
 func (u unchanged) Begin(n *preemption.Node) (preemption.DryRun, error) {
 	here, spreads := filter(u.counted, func(p *preemption.Pod) bool { return p.NominatedNode == n.Name }), u.pod.Constraints.TopologySpread
 	filters := []preemption.Filter{preemption.NodeResources(), preemption.InterPodAffinity()}
-	if len(spreads) > 0 && len(here) >= int(spreads[0].MaxSkew) {
+	if u.hasRule4 && len(spreads) > 0 && len(here) >= int(spreads[0].MaxSkew) {
 		filters = append(filters, preemption.PodTopologySpread())
 	}
 	run := must(must(preemption.All(filters...).Prepare(u.pod, u.real)).Begin(n))
@@ -108,7 +112,7 @@ func TestNomineesCountAsIfTheyWereBound(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		x := drawBurst(world.New(world.Seeded(rapid.Uint64().Draw(t, "seed"), rapid.Uint64().Draw(t, "stream"))))
 		c, counting, counted := x.cluster(), *x.Evaluator, x.countedByDefinition()
-		counting.CountNominees = true
+		counting.CountNominees, x.IgnoreSiblings = x.AsKubeScheduler, true
 		before, got := must(x.Preempt(t.Context(), c, x.pending)), must(counting.Preempt(t.Context(), c, x.pending))
 		same(t, world.Decision(&must(counting.Examine(t.Context(), c, x.pending)).Result, nil), world.Decision(got, nil))
 		check(t, preemptiontest.CheckResult(c, nil, x.pending, got, preemptiontest.Settings{Evaluator: counting, Most: 4}))
@@ -123,8 +127,16 @@ func TestNomineesCountAsIfTheyWereBound(t *testing.T) {
 				x.Pods[i].NodeName = p.NominatedNode
 			}
 		}
-		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted})
+		*x.Evaluator = world.ReferenceFor(x.Evaluator, c)
+		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted, true})
 		want := must(x.Examine(t.Context(), x.cluster(), x.pending))
+		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted, false})
+		if crowding := must(x.Examine(t.Context(), x.cluster(), x.pending)); len(want.Delete) > 0 && len(crowding.FitNodes) > 0 { // rule 6
+			if !slices.Contains(crowding.FitNodes, got.Node) || len(got.Waiting) != len(counted) || got.Nomination != preemption.ClearNomination {
+				t.Fatalf("got %s, want a wait without a nomination for one of %v", world.Decision(got, nil), crowding.FitNodes)
+			}
+			return
+		}
 		seen[fmt.Sprintf("%s, changed: %t", want.Outcome, whatItDoes(got) != whatItDoes(before))]++
 		if want.Outcome != preemption.OutcomeFits {
 			same(t, world.Decision(got, nil), world.Decision(&want.Result, nil))

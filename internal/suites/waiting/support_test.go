@@ -3,6 +3,7 @@ package waiting
 import (
 	"fmt"
 	"slices"
+	"testing"
 	"time"
 
 	"example.com/preemption"
@@ -151,4 +152,10 @@ func same[T comparable](t fixture.Failer, got, want T) {
 	if got != want {
 		t.Fatalf("got  %v\nwant %v", got, want)
 	}
+}
+
+// underBothRules runs a subtest by the library's own rules, and by kube-scheduler's, to which the plugin adds the waits.
+func underBothRules(t *testing.T, name string, test func(t *testing.T, asKubeScheduler bool)) {
+	t.Run(name+"/by default", func(t *testing.T) { test(t, false) })
+	t.Run(name+"/as kube-scheduler", func(t *testing.T) { test(t, true) })
 }
