@@ -88,7 +88,7 @@ func (b *spareBounds) read(table *columnar.Table, s *nodeSlot, places []workload
 	for i, x := range table.Residents(s.index, 0) {
 		switch {
 		case x.Ref < 0: // a group's share counts as one victim, and may be several pods
-			lowest = noPriority
+			lowest = math.MinInt64
 		case int(x.Ref) >= len(places) || !places[x.Ref].running || places[x.Ref].hasSiblings:
 			spare = append(spare, i)
 		default:
