@@ -101,11 +101,12 @@ func TestSkippingChangesNoGivenPlacement(t *testing.T) {
 	preempted := 0
 	for seed := range uint64(size.Of(120, 3000)) {
 		c, g := constrainedCase(t, rand.New(rand.NewPCG(seed, 1)))
-		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
+		stock := fixture.AsKubeScheduler(t, c) // by default, further searches follow that know only the built-in filters
+		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), stock, g, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, err := (&preemption.Evaluator{Filters: world.ByPods(nil)}).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
+		want, err := (&preemption.Evaluator{Filters: world.ByPods(nil)}).PreemptGroup(t.Context(), stock, g, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
