@@ -32,7 +32,7 @@ func TestTheLowestPodOfANodeHidesNoBetterNode(t *testing.T) {
 
 func unevenlyLow(w *world.World) preemption.ClusterState {
 	priorities := world.Pick(w, []int32{math.MinInt32, -1000, -1, 0}, []int32{-2, -1, 0, 1}, []int32{5, 10, 11, 100})
-	state := preemption.ClusterState{Release: world.Pick(w, preemption.Release137, preemption.Release138), AsKubeScheduler: !w.OneIn(3)}
+	state := preemption.ClusterState{Release: world.Pick(w, preemption.Release137, preemption.Release138), AsKubeScheduler: w.OneIn(2)}
 	selector := &preemption.Selector{MatchLabels: map[string]string{"app": "db"}}
 	state.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "db", Selector: selector, Allowed: int32(w.Choose(2))}}
 	for i := range 8 {
