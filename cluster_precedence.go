@@ -173,6 +173,11 @@ func (c *Cluster) yields(nominated, preemptor *Pod, priority int32) bool {
 	return reclaim.Borrows(c.queues.usage, c.queues.nominated, home, c.quotaOf(preemptor), leaf, c.quotaOf(nominated))
 }
 
+// isBeingDeleted reports whether a pending pod may evict nobody, because it will never start.
+func (c *Cluster) isBeingDeleted(p *Pod) bool {
+	return p.Termination != NotTerminating && c.follows(omissionsAreFilledIn)
+}
+
 // compareBools puts false before true.
 func compareBools(a, b bool) int {
 	switch {

@@ -8,15 +8,13 @@ import "slices"
 
 // readingPDBsFor returns the cluster on which to decide under a policy.
 func (c *Cluster) readingPDBsFor(policy BudgetPolicy) *Cluster {
-	if policy != BudgetsRespected || c.selectorRelease.rules().emptySelectorMatches {
-		return c
-	}
-	disputed := c.disputedBudgets()
+	rules := c.selectors.under(policy)
+	disputed := c.disputedBudgets(rules)
 	if len(disputed) == 0 {
 		return c
 	}
 	k := c.Clone()
-	k.readSelectorsAs(ReleaseNewest, disputed)
+	k.readSelectorsBy(rules, disputed)
 	return k
 }
 
@@ -25,43 +23,49 @@ func (c *Cluster) forContrast() *Cluster {
 	if c.asKubeScheduler {
 		return c
 	}
-	rules := c.release.rules()
-	var disputed []*budgetEntry
-	if !rules.emptySelectorMatches {
-		disputed = c.disputedBudgets()
-	}
-	if len(disputed) == 0 && len(c.inGroup) == 0 && len(c.groups.pod) == 0 && !rules.chargesEveryBudget {
+	disputed, chargesAll := c.disputedBudgets(c.release.selectors()), c.release.rules().chargesEveryBudget
+	if len(disputed) == 0 && len(c.inGroup) == 0 && len(c.groups.pod) == 0 && !chargesAll {
 		return c
 	}
 	k := c.Clone()
 	k.asKubeScheduler = true
-	k.engine.table.SetChargeAll(rules.chargesEveryBudget)
-	k.readSelectorsAs(c.release, disputed)
+	k.engine.table.SetChargeAll(chargesAll)
+	k.readSelectorsBy(c.release.selectors(), disputed)
 	k.followMode()
 	return k
 }
 
-// readSelectorsAs changes the rule for selectors in a clone, given the original's PDBs for which that matters.
-func (c *Cluster) readSelectorsAs(r Release, disputed []*budgetEntry) {
-	c.selectorRelease = r
+// readSelectorsBy changes the rules for selectors in a clone, given the original's PDBs for which that matters.
+func (c *Cluster) readSelectorsBy(rules selectorRules, disputed []*budgetEntry) {
+	c.selectors = rules
 	for _, original := range disputed {
 		b := c.budgets.byName[original.key]
-		c.coverAnew(b, b.budget.Selector)
+		c.budgets.replace(b, b.budget, rules)
+		c.coverAnew(b, b.selector)
 	}
 }
 
-// disputedBudgets returns the PDBs that cover other pods from 1.38 than before: those with an empty selector, and those that
-// select a pod without labels.
-func (c *Cluster) disputedBudgets() (disputed []*budgetEntry) {
-	for namespace := range c.budgets.byNamespace {
-		lenient := c.budgets.matchingUnlabelled(namespace)
-		if len(lenient) > 0 && !c.hasUnlabelledPod(namespace) {
-			lenient = keep(lenient, func(b *budgetEntry) bool { return b.budget.Selector.empty() })
+// disputedBudgets returns the PDBs that cover other pods by other rules: those with an empty selector, those that select
+// a pod without labels, and those with labels that Kubernetes refuses.
+func (c *Cluster) disputedBudgets(other selectorRules) (disputed []*budgetEntry) {
+	if other.unlabelled != c.selectors.unlabelled {
+		for namespace := range c.budgets.byNamespace {
+			lenient := c.budgets.matchingUnlabelled(namespace)
+			if len(lenient) > 0 && !c.hasUnlabelledPod(namespace) {
+				lenient = keep(lenient, func(b *budgetEntry) bool { return b.selector.empty() })
+			}
+			disputed = append(disputed, lenient...)
 		}
-		disputed = append(disputed, lenient...)
+	}
+	if other.anyCharacters != c.selectors.anyCharacters {
+		for _, b := range c.budgets.byName {
+			if b.selector.Validate() != nil {
+				disputed = append(disputed, b)
+			}
+		}
 	}
 	slices.SortFunc(disputed, compareOrder)
-	return disputed
+	return slices.Compact(disputed)
 }
 
 func (c *Cluster) hasUnlabelledPod(namespace string) bool {
@@ -77,7 +81,7 @@ func (c *Cluster) hasUnlabelledPod(namespace string) bool {
 func (x *budgetIndex) matchingUnlabelled(namespace string) (found []*budgetEntry) {
 	if n := x.byNamespace[namespace]; n != nil {
 		for _, b := range n.others {
-			if b.budget.Selector.Matches(nil) {
+			if b.selector.matches(nil) {
 				found = append(found, b)
 			}
 		}
@@ -88,7 +92,7 @@ func (x *budgetIndex) matchingUnlabelled(namespace string) (found []*budgetEntry
 // budgetsThatMayCover is budgetsCovering for a NodeCase whose policy the caller has yet to choose.
 func (c *Cluster) budgetsThatMayCover(victims []*Victim) []*PodDisruptionBudget {
 	entries := c.entriesCovering(victims)
-	if !c.selectorRelease.rules().emptySelectorMatches {
+	if !c.selectors.unlabelled {
 		for _, v := range victims {
 			entries = append(entries, c.budgets.matchingUnlabelled(v.Pods[0].Namespace)...)
 		}
@@ -100,8 +104,8 @@ func (c *Cluster) budgetsThatMayCover(victims []*Victim) []*PodDisruptionBudget 
 // result is valid until the next one.
 func (c *Cluster) budgetsOver(id int32, policy BudgetPolicy) []*budgetEntry {
 	e := c.pods.at(id)
-	if policy == BudgetsRespected && !c.selectorRelease.rules().emptySelectorMatches {
-		return c.budgets.over(ReleaseNewest, e.pod)
+	if rules := c.selectors.under(policy); rules != c.selectors {
+		return c.budgets.over(rules, e.pod)
 	}
 	return c.covers.budgets(e.cover)
 }

@@ -2,6 +2,7 @@ package preemption_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"time"
@@ -196,27 +197,24 @@ func ExampleCluster_NominatedTo() {
 	// Output: [shop/web] []
 }
 
-// Setting a budget again replaces it: here one that could not match anything.
+// With MinAvailable, the cluster counts the PDB's pods itself.
 func ExampleCluster_SetBudget() {
 	c := emptyCluster()
-	budget := func(selector *preemption.Selector) *preemption.PodDisruptionBudget {
-		return &preemption.PodDisruptionBudget{Namespace: "shop", Name: "web", Selector: selector, Allowed: 1}
+	web := map[string]string{"app": "web"}
+	err := c.SetBudget(&preemption.PodDisruptionBudget{
+		Namespace: "shop", Name: "web", Selector: &preemption.Selector{MatchLabels: web}, MinAvailable: &preemption.Amount{Value: 2},
+	})
+	for _, name := range []string{"web-1", "web-2", "web-3"} {
+		err = errors.Join(err, c.AddPod(&preemption.Pod{Namespace: "shop", Name: name, Labels: web, NodeName: "node-a"}))
+		fmt.Println("with", name, "it allows", c.DisruptionBudgets()[0].Allowed)
 	}
-	like := &preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: "app", Operator: "Like", Values: []string{"web"}}}}
-	if err := c.SetBudget(budget(like)); err != nil {
-		fmt.Println(err)
-	}
-	fmt.Println(c.Warnings()[0])
-
-	in := &preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: "app", Operator: preemption.SelectorIn, Values: []string{"web"}}}}
-	if err := c.SetBudget(budget(in)); err != nil {
-		fmt.Println(err)
-	}
-	fmt.Println(c.Warnings())
+	fmt.Println(err)
 
 	// Output:
-	// disruption budget shop/web: its selector is not valid, so it covers no pod: matchExpressions[0]: unknown operator "Like": want In, NotIn, Exists or DoesNotExist
-	// []
+	// with web-1 it allows 0
+	// with web-2 it allows 0
+	// with web-3 it allows 1
+	// <nil>
 }
 
 func ExampleCluster_RemoveBudget() {
@@ -298,7 +296,6 @@ func ExampleCluster_Warnings() {
 	}
 
 	// Output:
-	// node node-a: its allocatable does not name "pods", so it takes no pod
 	// pod shop/web: it is nominated to node node-b, which is unknown; the nomination counts once the node comes
 }
 
@@ -336,8 +333,11 @@ func ExampleCluster_Groups() {
 
 func ExampleCluster_DisruptionBudgets() {
 	cluster, err := preemption.NewCluster(preemption.ClusterState{
-		Nodes:             []*preemption.Node{{Name: "node-a"}},
-		DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "shop", Name: "web"}, {Namespace: "shop", Name: "db"}},
+		Nodes: []*preemption.Node{{Name: "node-a"}},
+		DisruptionBudgets: []*preemption.PodDisruptionBudget{
+			{Namespace: "shop", Name: "web", Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "web"}}},
+			{Namespace: "shop", Name: "db", Selector: &preemption.Selector{MatchLabels: map[string]string{"app": "db"}}},
+		},
 	})
 	if err != nil {
 		fmt.Println(err)

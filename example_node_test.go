@@ -373,7 +373,7 @@ func ExampleRelease_CountViolations() {
 	// 1
 }
 
-// ask decides with these filters for a pod, on one node with one pod, and prints
+// ask decides with these filters and the one for resources, on one node with one pod, and prints
 // what becomes of it.
 func ask(preemptor *preemption.Pod, node *preemption.Node, resident *preemption.Pod, filters ...preemption.Filter) {
 	resident.NodeName = node.Name
@@ -382,7 +382,7 @@ func ask(preemptor *preemption.Pod, node *preemption.Node, resident *preemption.
 		fmt.Println(err)
 		return
 	}
-	e := preemption.Evaluator{Filters: filters}
+	e := preemption.Evaluator{Filters: append(filters, preemption.NodeResources())}
 	x, err := e.Examine(context.Background(), cluster, preemptor)
 	if err != nil {
 		fmt.Println(err)

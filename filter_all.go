@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 )
@@ -29,6 +30,16 @@ func (a all) Prepare(preemptor *Pod, view View) (Prepared, error) {
 		return nil, nil
 	}
 	return prepared, nil
+}
+
+var errNoCode = errors.New("its status has reasons but no code, which would count as a fit: set Code to Unschedulable or Unresolvable")
+
+// withCode turns a filter's answer into an error if it is a refusal that lacks its code.
+func withCode(status Status, err error) (Status, error) {
+	if err == nil && status.Code == Fits && len(status.Reasons) > 0 {
+		return Status{}, fmt.Errorf("%s: %w", status.Reasons[0], errNoCode)
+	}
+	return status, err
 }
 
 // FilterError says which filter of several failed.
@@ -139,7 +150,7 @@ func (r *allRun) Fits() (status Status, err error) {
 	r.tests++
 	for i := range r.steps {
 		s := &r.steps[i]
-		if status, err = s.Fits(); err != nil {
+		if status, err = withCode(s.Fits()); err != nil {
 			return Status{}, &FilterError{s.name, err}
 		}
 		if status.Code != Fits {
@@ -165,7 +176,7 @@ func (r *allRun) takes() (bool, error) {
 			}
 			continue
 		}
-		status, err := s.Fits()
+		status, err := withCode(s.Fits())
 		if err != nil {
 			return false, &FilterError{s.name, err}
 		}

@@ -58,9 +58,9 @@ func NodeFilterBy[K comparable](name string, asked func(preemptor *Pod) K, answe
 		answer: func(preemptor *Pod, node *Node) Status { return answer(asked(preemptor), node) },
 		kept: &keptAnswers{
 			asked: func(preemptor *Pod) any { return asked(preemptor) },
-			refuses: func(key any, node *Node) bool {
+			answer: func(key any, node *Node) Status {
 				k, _ := key.(K) // where K is an interface, nil is none
-				return !answer(k, node).Fits()
+				return answer(k, node)
 			},
 		},
 	}
@@ -133,8 +133,8 @@ type nodeFilter struct {
 
 // keptAnswers are the steps of NodeFilterBy. Their address stands for the filter.
 type keptAnswers struct {
-	asked   func(preemptor *Pod) any
-	refuses func(asked any, node *Node) bool
+	asked  func(preemptor *Pod) any
+	answer func(asked any, node *Node) Status
 }
 
 func (f nodeFilter) Name() string { return f.name }
@@ -154,11 +154,14 @@ type preparedNodeFilter struct {
 func (preparedNodeFilter) Monotone() bool { return true }
 
 func (p preparedNodeFilter) NodeStatus(node *Node) (Status, error) {
-	return p.answer(p.preemptor, node), nil
+	return withCode(p.answer(p.preemptor, node), nil)
 }
 
 func (p preparedNodeFilter) Begin(node *Node) (DryRun, error) {
-	status := p.answer(p.preemptor, node)
+	status, err := p.NodeStatus(node)
+	if err != nil {
+		return nil, err
+	}
 	if status.Fits() {
 		return fitsEverywhere{}, nil // which takes no memory
 	}

@@ -32,12 +32,10 @@ const (
 	SelectorDoesNotExist SelectorOperator = "DoesNotExist" // the label is absent
 )
 
-// Matches reports whether the labels satisfy the selector. A nil or invalid
-// selector matches nothing. It takes O(conditions) and allocates nothing; an
-// invalid selector is found out again at each call, so callers that ask often
-// call [Selector.Validate] once.
+// Matches reports whether the labels satisfy the selector, whatever characters they have. A nil selector matches nothing,
+// and nor does one with an unknown operator or a wrong number of values. It takes O(conditions), and allocates nothing.
 func (s *Selector) Matches(labels map[string]string) bool {
-	return s != nil && s.Validate() == nil && s.matches(labels)
+	return s != nil && s.validateOperators() == nil && s.matches(labels)
 }
 
 // matches is Matches for a selector known to be valid.
@@ -108,10 +106,32 @@ func (s *Selector) Validate() error {
 	return nil
 }
 
+// validateOperators is the part of Validate without which a selector has no meaning.
+func (s *Selector) validateOperators() error {
+	for i, r := range s.MatchExpressions {
+		if err := r.validateOperator(); err != nil {
+			return fmt.Errorf("matchExpressions[%d]: %w", i, err)
+		}
+	}
+	return nil
+}
+
 func (r Requirement) validate() error {
 	if !isLabelKey(r.Key) {
 		return fmt.Errorf("%q is not a valid label key", r.Key)
 	}
+	if err := r.validateOperator(); err != nil {
+		return err
+	}
+	for _, v := range r.Values {
+		if !isLabelValue(v) {
+			return fmt.Errorf("%q is not a valid label value", v)
+		}
+	}
+	return nil
+}
+
+func (r Requirement) validateOperator() error {
 	switch r.Operator {
 	case SelectorIn, SelectorNotIn:
 		if len(r.Values) == 0 {
@@ -123,11 +143,6 @@ func (r Requirement) validate() error {
 		}
 	default:
 		return fmt.Errorf("unknown operator %q: want In, NotIn, Exists or DoesNotExist", r.Operator)
-	}
-	for _, v := range r.Values {
-		if !isLabelValue(v) {
-			return fmt.Errorf("%q is not a valid label value", v)
-		}
 	}
 	return nil
 }

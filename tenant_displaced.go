@@ -36,7 +36,7 @@ func (e *Evaluator) newSharedWait(ctx context.Context, c *Cluster, preemptor *Po
 func (w *sharedWait) displaced(holding, yielding []*Pod) (displaced []*Pod) {
 	w.cluster.sortNominees(yielding)
 	for _, nominee := range yielding {
-		if competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, holding), w.node) || w.filtersKeepOut(nominee, holding) {
+		if w.cluster.competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, holding), w.node) || w.filtersKeepOut(nominee, holding) {
 			displaced = append(displaced, nominee)
 		} else {
 			holding = append(holding, nominee)

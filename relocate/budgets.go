@@ -15,7 +15,9 @@ type budget struct {
 func budgetsOf(state preemption.ClusterState) selectorIndex[*budget] {
 	index := make(selectorIndex[*budget])
 	for _, b := range state.DisruptionBudgets {
-		index.add(scope{namespace: b.Namespace}, b.Selector, &budget{b, int(b.Allowed)})
+		if !state.AsKubeScheduler || b.Selector.Validate() == nil {
+			index.add(scope{namespace: b.Namespace}, b.Selector, &budget{b, int(b.Allowed)})
+		}
 	}
 	return index
 }

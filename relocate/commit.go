@@ -195,42 +195,12 @@ func (p *Plan) apply(d *draft, c *preemption.Cluster) error {
 		return err
 	}
 
-	if err := chargeRest(d, c); err != nil {
-		return err
-	}
-
 	// The job's priority is committed by itself, because the groups of the stand-ins must not get it.
 	raise := &preemption.GangResult{Gang: p.job, Assignments: p.Assignments, Outcome: preemption.OutcomeFits}
 	if err := c.CommitGroup(raise); err != nil {
 		return err
 	}
 	return errors.Join(markLeavers(d, c), p.markStandIns(c))
-}
-
-// chargeRest charges the moves to the PDBs that the cluster has overlooked. Before 1.38 it matches no empty selector
-// and no pod without labels, as kube-scheduler. The plan has counted those PDBs, as the Eviction API does.
-func chargeRest(d *draft, c *preemption.Cluster) error {
-	moved := make(map[name][]string)
-	for _, p := range d.stopped {
-		for _, b := range p.budgets {
-			key := name{b.Namespace, b.Name}
-			moved[key] = append(moved[key], p.Name)
-		}
-	}
-	for _, b := range c.DisruptionBudgets() {
-		charged := func(pod string) bool { return slices.Contains(b.Disrupted, pod) }
-		overlooked := slices.DeleteFunc(moved[name{b.Namespace, b.Name}], charged)
-		if len(overlooked) == 0 {
-			continue
-		}
-		less := *b
-		less.Allowed -= int32(len(overlooked))
-		less.Disrupted = slices.Concat(b.Disrupted, overlooked)
-		if err := c.SetBudget(&less); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // markLeavers makes the planned pods wait for the moved pods, and for those that were terminating on a destination

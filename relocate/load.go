@@ -2,6 +2,7 @@ package relocate
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"example.com/preemption"
@@ -23,6 +24,9 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	}
 	for i, n := range c.Nodes() {
 		capacity := d.resources.amountsOf(n.Allocatable)
+		if _, stated := n.Allocatable[preemption.PodCount]; !stated && !state.AsKubeScheduler {
+			capacity[slices.Index(d.resources.names, preemption.PodCount)] = math.MaxInt32
+		}
 		d.sites = append(d.sites, &site{Node: n, index: i, capacity: capacity, free: slices.Clone(capacity)})
 	}
 	if err := d.addJob(g); err != nil || d.job.nominated {

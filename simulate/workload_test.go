@@ -65,7 +65,7 @@ func TestUpdates(t *testing.T) {
 		update simulate.Update
 		want   string
 	}{
-		{"Deployment", simulate.Update{MaxSurge: 1}, "0+app-1 1-p0 1+app-2 2-p1"},
+		{"Deployment", simulate.Update{MaxSurge: 1}, "0+app-1 1-p1 1+app-2 2-p0"},
 		{"Deployment", simulate.Update{MaxUnavailable: 1}, "0-p1 0+app-1 1-p0 1+app-2"},
 		{"Deployment", simulate.Update{Recreate: true}, "0-p1 0-p0 3+app-1 3+app-2"},
 		{"Deployment", simulate.Update{Paused: true}, ""},

@@ -31,29 +31,34 @@ const mostQuestions = 1000
 
 // Of returns which of so many nodes refuse. It must not be modified. Refuses is asked about
 // all nodes the first time, and later about those that came or changed. If the context
-// ends before that is done it returns nil.
-func (r *Refusals) Of(ctx context.Context, q Question, nodes int, refuses func(node int) bool) NodeSet {
+// ends before that is done it returns nil. After an error nothing is kept.
+func (r *Refusals) Of(ctx context.Context, q Question, nodes int, refuses func(node int) (bool, error)) (NodeSet, error) {
 	r.lock.Lock()
 	known, ok := r.kept[q]
 	r.lock.Unlock()
 	if ok && known.followed == len(r.changed) {
-		return known.nodes
+		return known.nodes, nil
 	}
 
 	// Nobody waits meanwhile: who asks for the same finds the same.
 	known.nodes = slices.Clone(known.nodes)
+	var err error
+	ask := func(node int) {
+		var refused bool
+		refused, err = refuses(node)
+		known.nodes.Set(node, refused)
+	}
 	if !ok {
-		for i := 0; i < nodes && ctx.Err() == nil; i++ {
-			known.nodes.Set(i, refuses(i))
+		for i := 0; i < nodes && ctx.Err() == nil && err == nil; i++ {
+			ask(i)
 		}
 	} else {
-		for k := known.followed; k < len(r.changed) && ctx.Err() == nil; k++ {
-			i := int(r.changed[k])
-			known.nodes.Set(i, refuses(i))
+		for k := known.followed; k < len(r.changed) && ctx.Err() == nil && err == nil; k++ {
+			ask(int(r.changed[k]))
 		}
 	}
-	if ctx.Err() != nil {
-		return nil
+	if ctx.Err() != nil || err != nil {
+		return nil, err
 	}
 	known.followed = len(r.changed)
 
@@ -63,7 +68,7 @@ func (r *Refusals) Of(ctx context.Context, q Question, nodes int, refuses func(n
 		r.kept = make(map[Question]refused)
 	}
 	r.kept[q] = known
-	return known.nodes
+	return known.nodes, nil
 }
 
 // Follow takes note that a node, of so many, came or changed. After as many changes as there

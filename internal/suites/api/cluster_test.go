@@ -38,7 +38,7 @@ func TestZeroCluster(t *testing.T) {
 		"RemovePod":  func(c *preemption.Cluster) (bool, error) { return true, c.RemovePod("ns", "p") },
 		"Nominate":   func(c *preemption.Cluster) (bool, error) { return false, c.Nominate(pod, "n") },
 		"SetBudget": func(c *preemption.Cluster) (bool, error) {
-			return false, c.SetBudget(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "b"})
+			return false, c.SetBudget(&preemption.PodDisruptionBudget{Namespace: "ns", Name: "b", Selector: &preemption.Selector{}})
 		},
 		"RemoveBudget":   func(c *preemption.Cluster) (bool, error) { return true, c.RemoveBudget("ns", "b") },
 		"SetPodGroup":    func(c *preemption.Cluster) (bool, error) { return false, c.SetPodGroup(group) },
@@ -160,10 +160,11 @@ func TestSelectorsThatChange(t *testing.T) {
 	}
 	seen := map[int]int{}
 	for _, now := range selectors {
-		state.DisruptionBudgets = []*preemption.PodDisruptionBudget{budget(now)}
+		state.AsKubeScheduler, state.DisruptionBudgets = now == nil, []*preemption.PodDisruptionBudget{budget(now)}
 		want := violations(fixture.NewCluster(t, state))
 		seen[want]++
 		for _, before := range selectors {
+			state.AsKubeScheduler = now == nil || before == nil // only such a cluster accepts a PDB without a selector
 			state.DisruptionBudgets = []*preemption.PodDisruptionBudget{budget(before)}
 			c := fixture.NewCluster(t, state)
 			if err := c.SetBudget(budget(now)); err != nil {

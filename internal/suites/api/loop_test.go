@@ -25,9 +25,7 @@ func TestALoopThatFollowsThePackageComment(t *testing.T) {
 func TestALoopNeedsEachRuleOfThePackageComment(t *testing.T) {
 	for mistake, want := range map[mistake]string{
 		skipsCommit:       "is chosen twice",
-		datesPodInDelete:  "is chosen twice",
 		recordsNoBinding:  "is overbooked",
-		refillsNoPDB:      "round 1: urgent-1-1 is still pending",
 		ignoresDeletions:  "violates its PDB",
 		removesNoEndedPod: "round 0: urgent-0-1 is still pending",
 	} {
@@ -56,8 +54,7 @@ func TestALoopKeepsWaitingAfterARestart(t *testing.T) {
 	for m, want := range map[mistake]int{noMistake: 1, restoresNoNomination: 2, restoresVictimAsDeleted: 2} {
 		l := newLoop(t, 2)
 		l.mistake = m
-		l.createReplica("web")
-		l.createReplica("web")
+		l.createService("web", 2)
 		l.create(oneCPU("batch-0", 20))
 		l.create(oneCPU("batch-1", 20))
 		l.run(loopPause)
@@ -75,10 +72,8 @@ type mistake string
 const (
 	noMistake         mistake = ""
 	skipsCommit       mistake = "skips Commit"
-	datesPodInDelete  mistake = "sets TerminatesAt on a copy of the pod in Delete"
 	recordsNoBinding  mistake = "records no binding"
-	refillsNoPDB      mistake = "refills no PDB"
-	ignoresDeletions  mistake = "keeps a PDB as it is when a pod is deleted"
+	ignoresDeletions  mistake = "does not report that a pod is being deleted"
 	removesNoEndedPod mistake = "removes no pod that has ended"
 
 	holdsNoRoom             mistake = "holds no room after a failed binding"
@@ -118,7 +113,7 @@ type loopTask struct {
 }
 
 func newLoop(t *testing.T, nodes int) *loop {
-	state := preemption.ClusterState{Release: preemption.Release137}
+	state := preemption.ClusterState{}
 	for i := range nodes {
 		room := preemption.Resources{preemption.CPU: podsPerNode, preemption.PodCount: 110}
 		state.Nodes = append(state.Nodes, &preemption.Node{Name: fmt.Sprint("n", i), Allocatable: room})
@@ -133,8 +128,8 @@ func newLoop(t *testing.T, nodes int) *loop {
 // fails, and the scheduler restarts while pods wait.
 func playRounds(t *testing.T, services int, m mistake) []string {
 	l := newLoop(t, services*(replicaCount+1)/podsPerNode)
-	for i := range services * replicaCount {
-		l.createReplica(fmt.Sprint("web", i%services))
+	for i := range services {
+		l.createService(fmt.Sprint("web", i), replicaCount)
 	}
 	l.run(loopPause)
 	l.mistake = m
@@ -251,17 +246,10 @@ func (l *loop) end(task *loopTask) {
 	if l.mistake != removesNoEndedPod {
 		l.must(l.cluster.RemovePod("", task.pod.Name))
 	}
-	l.updatePDB(task.pod.Owner.Name)
 }
 
 func (l *loop) decide(task *loopTask) {
-	evaluator := preemption.Evaluator{
-		Budgets:           preemption.BudgetsRespected,
-		Eligible:          preemption.SpareStuck(l.now, 2*time.Minute),
-		SpareLastReplicas: true,
-		RecentVictims:     l.evicted,
-		CountNominees:     true,
-	}
+	evaluator := preemption.Evaluator{Budgets: preemption.BudgetsRespected}
 	result, err := evaluator.Preempt(l.t.Context(), l.cluster, l.cluster.Pod("", task.pod.Name))
 	l.must(err)
 	if l.mistake != skipsCommit {
@@ -272,13 +260,9 @@ func (l *loop) decide(task *loopTask) {
 	}
 	for _, victim := range result.Delete {
 		l.evict(victim)
-		dated := l.cluster.Pod("", victim.Name).Clone()
-		if l.mistake == datesPodInDelete {
-			dated = victim.Clone()
-		}
+		dated := victim.Clone()
 		dated.TerminatesAt = l.now.Add(loopGrace)
 		l.must(l.cluster.UpdatePod(dated))
-		l.updatePDB(victim.Owner.Name)
 	}
 }
 
@@ -299,7 +283,6 @@ func (l *loop) bind(task *loopTask, node string) {
 		bound.NodeName, bound.Start = node, l.now
 		l.must(l.cluster.UpdatePod(bound))
 	}
-	l.updatePDB(task.pod.Owner.Name)
 }
 
 // evict lets a victim stop within its grace period. A replica's replacement is created at once.
@@ -326,27 +309,19 @@ func (l *loop) deleteOldest(service string) {
 	task.isStopping, task.endsAt = true, l.now.Add(loopGrace)
 	deleted := l.cluster.Pod("", task.pod.Name).Clone()
 	deleted.Termination, deleted.TerminatesAt = preemption.TerminatingOther, task.endsAt
-	l.must(l.cluster.UpdatePod(deleted))
 	if l.mistake != ignoresDeletions {
-		l.updatePDB(service)
+		l.must(l.cluster.UpdatePod(deleted))
 	}
 	l.createReplica(service)
 }
 
-func (l *loop) updatePDB(service string) {
-	if service == "" || l.mistake == refillsNoPDB {
-		return
+func (l *loop) createService(name string, replicas int) {
+	l.must(l.cluster.SetBudget(&preemption.PodDisruptionBudget{
+		Name: name, Selector: &preemption.Selector{MatchLabels: map[string]string{"app": name}}, MinAvailable: &preemption.Amount{Value: minAvailable},
+	}))
+	for range replicas {
+		l.createReplica(name)
 	}
-	pdb := &preemption.PodDisruptionBudget{
-		Name: service, Selector: &preemption.Selector{MatchLabels: map[string]string{"app": service}},
-		Allowed: int32(max(l.healthy(service)-minAvailable, 0)),
-	}
-	for _, task := range l.tasks {
-		if task.pod.Owner.Name == service && task.isStopping {
-			pdb.Disrupted = append(pdb.Disrupted, task.pod.Name)
-		}
-	}
-	l.must(l.cluster.SetBudget(pdb))
 }
 
 func (l *loop) healthy(service string) int {

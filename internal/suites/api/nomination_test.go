@@ -18,7 +18,7 @@ func TestNominationOfThePreemptorItself(t *testing.T) {
 		itself             bool
 	}{
 		{name: "same UID", preemptor: preemption.Pod{Namespace: "ns", Name: "a", UID: "1"}, nominee: preemption.Pod{Namespace: "ns", Name: "a", UID: "1"}, itself: true},
-		{name: "same UID, other name", preemptor: preemption.Pod{Namespace: "ns", Name: "a", UID: "1"}, nominee: preemption.Pod{Namespace: "ns", Name: "b", UID: "1"}, itself: true},
+		{name: "same UID, other name", preemptor: preemption.Pod{Namespace: "ns", Name: "a", UID: "1"}, nominee: preemption.Pod{Namespace: "ns", Name: "b", UID: "1"}},
 		{name: "other UID, same name: an earlier incarnation", preemptor: preemption.Pod{Namespace: "ns", Name: "a", UID: "2"}, nominee: preemption.Pod{Namespace: "ns", Name: "a", UID: "1"}},
 		{name: "no UIDs, same name", preemptor: preemption.Pod{Namespace: "ns", Name: "a"}, nominee: preemption.Pod{Namespace: "ns", Name: "a"}, itself: true},
 		{name: "one UID, same name", preemptor: preemption.Pod{Namespace: "ns", Name: "a", UID: "1"}, nominee: preemption.Pod{Namespace: "ns", Name: "a"}, itself: true},

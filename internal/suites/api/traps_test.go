@@ -215,6 +215,7 @@ func TestPDBWithoutANamespaceGetsAWarning(t *testing.T) {
 		warnings int
 	}{{"", []string{"shop"}, 1}, {"shop", []string{"shop"}, 0}, {"", []string{"shop", ""}, 0}, {"", nil, 0}} {
 		s := preemption.ClusterState{DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: test.pdb, Name: "web", Selector: &preemption.Selector{}}}}
+		s.AsKubeScheduler = true // any other cluster refuses to evict the PDB's pods
 		for _, namespace := range test.pods {
 			s.Pods = append(s.Pods, &preemption.Pod{Namespace: namespace, Name: "web"})
 		}

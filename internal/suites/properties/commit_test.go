@@ -60,6 +60,9 @@ func TestCommitGroupProperty(t *testing.T) {
 			m := *s.Preemptor
 			m.Name, m.UID, m.HostPorts = fmt.Sprint("member", i), fmt.Sprint("u-member", i), nil
 			m.Requests = preemption.Resources{preemption.CPU: rapid.Int64Range(0, 3).Draw(t, "cpu")}
+			if !s.AsKubeScheduler && m.Group == "" { // a plan for a lower member can be an error
+				m.Priority = max(m.Priority, g.Priority)
+			}
 			if g.Members = append(g.Members, &m); draw.OneIn(t, 3, "member is known") {
 				s.Pods = append(s.Pods, &m)
 			}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/naive"
 	"example.com/preemption/internal/testkit/replay"
 	"example.com/preemption/preemptiontest"
 	"pgregory.net/rapid"
@@ -323,7 +324,10 @@ func TestConstraintsInDecisions(t *testing.T) {
 			Victims: oneOf(w, preemption.VictimsReprieve, preemption.VictimsBest),
 			Budgets: oneOf(w, preemption.BudgetsAsUpstream, preemption.BudgetsExact, preemption.BudgetsRespected),
 		}
-		w.must(w.SetBudget(&preemption.PodDisruptionBudget{Namespace: "a", Name: "b", Selector: w.selector(), Allowed: oneOf[int32](w, 0, 1)}))
+		b := &preemption.PodDisruptionBudget{Namespace: "a", Name: "b", Selector: w.selector(), Allowed: oneOf[int32](w, 0, 1)}
+		if w.State().AsKubeScheduler || !naive.Refused(b.Selector) {
+			w.must(w.SetBudget(b))
+		}
 		p := w.preemptor()
 		for range 3 {
 			x, err := e.Examine(t.Context(), w.Cluster, p)

@@ -357,13 +357,20 @@ func (m *ledgerOfUpdates) removeComposite(t *rapid.T) {
 func (m *ledgerOfUpdates) setBudget(t *rapid.T) {
 	b := draw.Budget(t, draw.Pick(t, "name", "b0", "b1", "b2", ""))
 	i := indexOf(m.state.DisruptionBudgets, b.String())
-	m.try(t, func() error { return m.cluster.SetBudget(b) }, unless(b.Name != "", "no name"), func() {
+	m.try(t, func() error { return m.cluster.SetBudget(b) }, m.refusalOf(b), func() {
 		if i >= 0 {
 			m.state.DisruptionBudgets[i] = b
 		} else {
 			m.state.DisruptionBudgets = append(m.state.DisruptionBudgets, b)
 		}
 	})
+}
+
+func (m *ledgerOfUpdates) refusalOf(b *preemption.PodDisruptionBudget) string {
+	if b.Name == "" {
+		return "no name"
+	}
+	return unless(m.state.AsKubeScheduler || !naive.Refused(b.Selector), "no usable selector")
 }
 
 func (m *ledgerOfUpdates) removeBudget(t *rapid.T) {
@@ -477,7 +484,7 @@ func (m *ledgerOfUpdates) touchBudget(t *rapid.T) {
 	case "selector":
 		b.Selector = drawn.Selector
 	}
-	m.try(t, func() error { return m.cluster.SetBudget(&b) }, "", func() { m.state.DisruptionBudgets[i] = &b })
+	m.try(t, func() error { return m.cluster.SetBudget(&b) }, m.refusalOf(&b), func() { m.state.DisruptionBudgets[i] = &b })
 }
 
 // nominateAgain moves or ends the nomination of a pod that waits.

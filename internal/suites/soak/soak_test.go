@@ -21,11 +21,12 @@ import (
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/naive"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
 
-var events = flag.Int("events", size.Uncut(3_000, 10_000), "how many events the cluster goes through")
+var events = flag.Int("events", size.Uncut(6_000, 10_000), "how many events the cluster goes through")
 
 const (
 	askers   = 3    // goroutines that ask questions at a time
@@ -53,7 +54,7 @@ func TestSoak(t *testing.T) {
 			w.Costs, w.Workloads, w.Tenants = true, true, i%3 == 0 // the oldest release, the newest, and one between
 			state := w.State(release)
 			state.AsKubeScheduler = i%2 == 1
-			c, err := preemption.NewCluster(state)
+			c, err := preemption.NewCluster(naive.Accepted(state))
 			if err != nil {
 				t.Fatal(err)
 			}

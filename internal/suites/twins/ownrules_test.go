@@ -9,6 +9,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/internal/testkit/naive"
 	"example.com/preemption/internal/testkit/size"
 	"example.com/preemption/internal/testkit/world"
 )
@@ -29,7 +30,7 @@ func forLivingClusters(t *testing.T, seeds int, adjust func(*world.World, *world
 		w.Workloads = true
 		q := w.Crowded()
 		adjust(w, &q)
-		x := &living{seeded{t, seed}, w, fixture.NewCluster(t, q.State), q}
+		x := &living{seeded{t, seed}, w, fixture.NewCluster(t, naive.Accepted(q.State)), q}
 		for range 8 {
 			ask(x)
 			x.moveOn()

@@ -35,7 +35,7 @@ func CaseOf(t *rapid.T, release preemption.Release) naive.Case {
 	for i := range Pick(t, "pods", 9, 12, 7, 16, 4, 12, 9, 0) {
 		s.Pods = append(s.Pods, Pod(t, fmt.Sprintf("p%d", i), s.Nodes))
 	}
-	s.Preemptor = Preemptor(t)
+	s.ClusterState, s.Preemptor = naive.Accepted(s.ClusterState), Preemptor(t)
 	if OneIn(t, 3, "preemptor is known") {
 		s.Pods = append(s.Pods, s.Preemptor)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/naive"
 )
 
 // A Question is a cluster with a pod and a gang that want in, and the settings to decide under.
@@ -59,6 +60,7 @@ func (w *World) crowdedState() preemption.ClusterState {
 	s := w.State(w.GangRelease())
 	if w.OneIn(2) {
 		s.Release, s.AsKubeScheduler = Pick(w, preemption.Releases()...), false
+		s = naive.Accepted(s)
 	}
 	s.Pods = nil
 	for _, n := range s.Nodes {
