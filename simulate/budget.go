@@ -38,6 +38,9 @@ func (s *Simulation) setBudgets() error {
 	}
 	s.budgets = make(map[string][]*budget)
 	add := func(object *preemption.PodDisruptionBudget, spec *Budget) {
+		if object.MinAvailable != nil && (spec == nil || spec.MinAvailable == nil && spec.MaxUnavailable == nil) {
+			spec = &Budget{PodDisruptionBudget: object, MinAvailable: object.MinAvailable}
+		}
 		b := &budget{spec: spec, object: object, allowed: object.Allowed, disrupted: make(map[string]bool)}
 		b.published, b.observed = object, spec != nil && spec.Observed
 		for _, pod := range object.Disrupted {
@@ -69,13 +72,12 @@ func (s *Simulation) setBudgets() error {
 	return nil
 }
 
-// budgetsOver returns the budgets that cover a pod. A nil or invalid selector
-// covers none, an empty one every pod of the namespace, as for the disruption
-// controller.
+// budgetsOver returns the budgets that cover a pod. An empty selector covers every pod of the namespace, as for the
+// disruption controller. With AsKubeScheduler, one that Kubernetes would refuse covers none.
 func (s *Simulation) budgetsOver(p *preemption.Pod) []*budget {
 	var over []*budget
 	for _, b := range s.budgets[p.Namespace] {
-		if b.object.Selector != nil && b.object.Selector.Matches(p.Labels) && b.object.Selector.Validate() == nil {
+		if b.object.Selector.Matches(p.Labels) && (!s.asKubeScheduler || b.object.Selector.Validate() == nil) {
 			over = append(over, b)
 		}
 	}
@@ -175,6 +177,9 @@ func (s *Simulation) recount() error {
 func (s *Simulation) publish(b *budget, disrupted []string) error {
 	object := *b.object
 	object.Allowed, object.Disrupted = b.allowed, disrupted
+	if b.spec != nil && b.spec.MinAvailable != object.MinAvailable {
+		object.MinAvailable = nil // the world's limit holds, so the cluster must not count by another
+	}
 	b.published = &object
 	return s.cluster.SetBudget(&object)
 }
