@@ -1,6 +1,7 @@
 package stable
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -14,17 +15,20 @@ import (
 // one that the disruption controller has not seen yet allows nothing, as in
 // kube-scheduler. See [Availability] for what it would allow.
 //
-// A selector that is not valid is no error: kube-scheduler passes over such a
-// budget and so does the library. [preemption.Selector.Validate] tells.
+// A budget without a selector covers no pod. A cluster would take that for a mistake, so it gets a selector that matches none.
 func DisruptionBudget(b *policyv1.PodDisruptionBudget) *preemption.PodDisruptionBudget {
 	return &preemption.PodDisruptionBudget{
 		Namespace: b.Namespace,
 		Name:      b.Name,
-		Selector:  Selector(b.Spec.Selector),
+		Selector:  cmp.Or(Selector(b.Spec.Selector), noPods),
 		Allowed:   b.Status.DisruptionsAllowed,
 		Disrupted: slices.Sorted(maps.Keys(b.Status.DisruptedPods)),
 	}
 }
+
+var noPods = &preemption.Selector{MatchExpressions: []preemption.Requirement{
+	{Key: "no-selector", Operator: preemption.SelectorExists}, {Key: "no-selector", Operator: preemption.SelectorDoesNotExist},
+}}
 
 // Selector converts a label selector. Nil, which matches nothing, stays nil.
 func Selector(s *metav1.LabelSelector) *preemption.Selector {
