@@ -151,7 +151,7 @@ func TestConstraints(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range []preemption.Filter{kube.NodeAffinity(), preemption.NodeSelector()} {
-		e := preemption.Evaluator{Filters: []preemption.Filter{f}}
+		e := preemption.Evaluator{Filters: []preemption.Filter{f, preemption.NodeResources()}}
 		if r, err := e.Preempt(t.Context(), &c, converted); err != nil || r.Outcome != preemption.OutcomeUnhelpful {
 			t.Errorf("%T: %v, %v; want unhelpful", f, r, err)
 		}
