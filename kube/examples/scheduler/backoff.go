@@ -69,6 +69,7 @@ func (s *scheduler) keepsItsNode(c *preemption.Cluster, pod *preemption.Pod) boo
 	if h == nil {
 		return true
 	}
-	h.lostNode = h.lostNode || !nominatedTo(c, h.node, pod)
+	isPod := func(p *preemption.Pod) bool { return p.UID == pod.UID }
+	h.lostNode = h.lostNode || !slices.ContainsFunc(c.NominatedTo(h.node), isPod)
 	return !h.lostNode
 }
