@@ -49,7 +49,7 @@ import (
 
 func newNode(name string, gpus machine) *preemption.Node {
 	sum := int64(len(slices.Concat(gpus...))) * wholeGPU
-	return &preemption.Node{Name: name, Object: gpus, Allocatable: preemption.Resources{gpuSum: sum, preemption.PodCount: 110}}
+	return &preemption.Node{Name: name, Object: gpus, Allocatable: preemption.Resources{gpuSum: sum}}
 }
 
 func newPod(name string, priority int32, r request) *preemption.Pod {

@@ -13,8 +13,8 @@ func newTwoModels(t *testing.T) (*harness, *job) {
 	h, nodes := newHarness(t), gpuNodes("a1", "h1")
 	s, a100Node, h100Node := h.scheduler, nodes[0], nodes[1]
 
-	a100Node.Allocatable = preemption.Resources{"gpu": 8, "a100": 8, preemption.PodCount: 100}
-	h100Node.Allocatable = preemption.Resources{"gpu": 8, "h100": 8, preemption.PodCount: 100}
+	a100Node.Allocatable = preemption.Resources{"gpu": 8, "a100": 8}
+	h100Node.Allocatable = preemption.Resources{"gpu": 8, "h100": 8}
 	check(s.setTeam("ads/a100", 0))
 	check(s.setTeam("ads/h100", 8))
 	check(s.setTeam("lab/a100", 8))

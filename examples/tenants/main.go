@@ -11,7 +11,7 @@
 //
 // With -batch, a batch scheduler plays the trace's GPU pods over days, on 20 nodes unless -nodes is
 // given. It prints the work lost and the time waited, with the defaults and with each choice of
-// docs/batch-scheduler.md. The scheduler is in scheduler.go. With -jobs it plays your own jobs:
+// README.md. The scheduler is in scheduler.go. With -jobs it plays your own jobs:
 //
 //	go run ./examples/tenants -batch -jobs jobs.csv -nodes 40 -guarantees ads=200,search=120
 //

@@ -73,7 +73,7 @@ func (s *scene) expect(pending []*job, started, ended []string) {
 	}
 }
 
-// The first example of docs/batch-scheduler.md, and the rule of its section on patience. Evicting the large job
+// The first example of README.md, and the rule of its section on patience. Evicting the large job
 // destroys 52 minutes on each of its GPUs, and evicting a small one 3 minutes.
 func TestWhatTheRecipeEvicts(t *testing.T) {
 	small := []string{"0", "1", "2", "3", "4", "5", "6", "7"}
