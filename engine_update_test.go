@@ -40,11 +40,11 @@ func TestEngineTableAfterUpdates(t *testing.T) {
 	for seed := range uint64(size.Of(10, 100)) {
 		w := world.New(world.Seeded(seed, 11))
 		w.Extend, w.Workloads = w.OneIn(3), true
-		check(seed, w, w.State(preemption.Release(w.Choose(4))), 40)
+		check(seed, w, w.State(w.RecentRelease()), 40)
 	}
 	for seed := range uint64(size.Of(1, 2)) { // several blocks, more priorities than levels
 		w := world.New(world.Seeded(seed, 12))
-		check(seed, w, w.ManyNodes(preemption.Release(w.Choose(4))), size.Of(2, 15))
+		check(seed, w, w.ManyNodes(w.RecentRelease()), size.Of(2, 15))
 	}
 	if least := size.Of(300, 3000); updates < least {
 		t.Errorf("%d updates, want at least %d", updates, least)
@@ -161,7 +161,7 @@ func TestCompiledIsAsRead(t *testing.T) {
 	for seed := range uint64(size.Of(80, 400)) {
 		w := world.New(world.Seeded(seed, 13))
 		w.Extend = w.OneIn(10)
-		c, err := preemption.NewCluster(w.State(preemption.Release(w.Choose(4))))
+		c, err := preemption.NewCluster(w.State(w.RecentRelease()))
 		if err != nil {
 			continue // sums that do not fit, ...
 		}
@@ -169,7 +169,7 @@ func TestCompiledIsAsRead(t *testing.T) {
 			p := w.Preemptor(w.Known(c))
 			for _, e := range slices.Concat(w.Evaluators(), w.Policies()) {
 				read := world.ReferenceFor(e, c)
-				read.Filters, read.Trace = world.ByPods(e.Filters), &preemption.Trace{}
+				read.Filters = world.ByPods(e.Filters)
 				sameSteps := c.State().AsKubeScheduler || read.Victims == preemption.VictimsBest // a trace keeps the checked reprieve from its shortcut
 				x, errRead := read.Examine(t.Context(), c, p)
 				want := &preemption.Result{}

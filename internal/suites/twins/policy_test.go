@@ -40,7 +40,7 @@ func TestPoliciesAreTheirTwins(t *testing.T) {
 
 func holdSmallPolicies(t failer, w *world.World, count func(bool, string)) {
 	t.Helper()
-	c, err := preemption.NewCluster(w.State(preemption.Release(w.Choose(4))))
+	c, err := preemption.NewCluster(w.State(w.RecentRelease()))
 	if err != nil {
 		return // overcommitted beyond what sums can hold, a duplicate, ...
 	}
@@ -55,7 +55,7 @@ func TestPoliciesAreTheirTwinsOnManyNodes(t *testing.T) {
 	for seed := *first; tally.decisions < *wide/4; seed++ {
 		w := world.New(world.Seeded(seed, 9))
 		w.Costs = seed%2 == 0
-		c, err := preemption.NewCluster(w.ManyNodes(preemption.Release(w.Choose(4))))
+		c, err := preemption.NewCluster(w.ManyNodes(w.RecentRelease()))
 		if err != nil {
 			t.Fatalf("%v", err)
 		}
