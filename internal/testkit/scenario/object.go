@@ -243,7 +243,9 @@ func (l *line) group() (*preemption.PodGroup, error) {
 // composite reads "composite NAME prio=… mode=… parent=…".
 func (l *line) composite() (*preemption.CompositePodGroup, error) {
 	g, err := l.group()
-	return (*preemption.CompositePodGroup)(g), err
+	return &preemption.CompositePodGroup{
+		Namespace: g.Namespace, Name: g.Name, Priority: g.Priority, DisruptionMode: g.DisruptionMode, Parent: g.Parent,
+	}, err
 }
 
 // nameOf names a victim, seen from a node: the pod, or the group with its pods
