@@ -73,7 +73,6 @@ var settings = map[string]func(c *crowd) setting{
 	"Statuses": always(func(e *preemption.Evaluator) {
 		e.Statuses = func(n *preemption.Node) (preemption.Status, bool) { return unresolvableIf(true), n.Name == "n2" }
 	}),
-	"Trace": always(func(e *preemption.Evaluator) { e.Trace = &preemption.Trace{} }),
 	"RecentVictims": always(func(e *preemption.Evaluator) {
 		e.RecentVictims = []*preemption.Pod{{Name: "low-00", UID: "low-00", Owner: preemption.Owner{Kind: "ReplicaSet", Name: "low"}}}
 	}),

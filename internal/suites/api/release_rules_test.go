@@ -132,7 +132,7 @@ func (p *probe) announcesVictims() bool { return p.examine().PreemptionMessage()
 
 func (p *probe) mentionsClaims() bool {
 	p.preemptor.Priority = 0
-	return strings.Contains(p.examine().Message(), preemption.NoClaims)
+	return strings.Contains(p.examine().Message(), "no new claims to deallocate, ")
 }
 
 func (p *probe) triesSmallNodes() bool {

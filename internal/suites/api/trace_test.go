@@ -9,10 +9,9 @@ import (
 	"example.com/preemption/internal/testkit/fixture"
 )
 
-// Examine tells of the nodes that were looked at, in node order, whatever the
-// number of workers; of those without victims there is nothing to tell, and
-// nothing is put back where the preemptor does not fit even then.
-func TestTraceIsInNodeOrder(t *testing.T) {
+// Examine reports each step on the nodes that have victims, whatever the number of workers. Nothing is put back where
+// the preemptor does not fit even without them.
+func TestExaminationHasTheStepsOfEachNode(t *testing.T) {
 	room := preemption.Resources{preemption.CPU: 4, preemption.PodCount: 10}
 	pod := func(name, node string, priority int32, cpu int64) *preemption.Pod {
 		return &preemption.Pod{Namespace: "ns", Name: name, UID: name, NodeName: node, Priority: priority, Requests: preemption.Resources{preemption.CPU: cpu}}
@@ -35,31 +34,25 @@ func TestTraceIsInNodeOrder(t *testing.T) {
 		DisruptionBudgets: []*preemption.PodDisruptionBudget{budget},
 	})
 	for _, workers := range []int{1, 8} {
-		var told []string
-		e := preemption.Evaluator{Parallelism: workers, Trace: &preemption.Trace{
-			Removed: func(n *preemption.Node, victims []*preemption.Victim, s preemption.Status, short []preemption.Shortfall) {
-				told = append(told, fmt.Sprint(n.Name, " removed ", victims, " ", s, " ", short))
-			},
-			Protected: func(n *preemption.Node, victims []preemption.Violation) {
-				told = append(told, fmt.Sprint(n.Name, " protected ", victims))
-			},
-			Classified: func(n *preemption.Node, violating []preemption.Violation) {
-				told = append(told, fmt.Sprint(n.Name, " violating ", len(violating)))
-			},
-			Reprieved: func(n *preemption.Node, s preemption.Step) {
-				told = append(told, fmt.Sprint(n.Name, " ", s.Victim, " ", s.Spared(), " ", s.Budgets, " ", s.Shortfalls))
-			},
-		}}
+		e := preemption.Evaluator{Parallelism: workers}
 		x, err := e.Examine(t.Context(), c, pod("preemptor", "", 10, 2))
 		if err != nil {
 			t.Fatal(err)
 		}
+		var told []string
+		for _, r := range x.Nodes {
+			if len(r.Removed) > 0 {
+				told = append(told, fmt.Sprint(r.Node, " removed ", r.Removed, " ", r.Shortfalls, " violating ", len(r.Violating)))
+			}
+			for _, s := range r.Steps {
+				told = append(told, fmt.Sprint(r.Node, " ", s.Victim, " ", s.Spared(), " ", s.Budgets, " ", s.Shortfalls))
+			}
+		}
 		want := []string{
-			"mixed removed [ns/b ns/c] Success []",
-			"mixed violating 2",
+			"mixed removed [ns/b ns/c] [] violating 2",
 			"mixed ns/c false [ns/all] [{cpu 2 3 4}]",
 			"mixed ns/b true [ns/all] []",
-			"hopeless removed [ns/f] Unschedulable: Insufficient cpu [{cpu 2 3 4}]",
+			"hopeless removed [ns/f] [{cpu 2 3 4}] violating 0",
 		}
 		if !slices.Equal(told, want) {
 			t.Errorf("%d workers: told\n%q, want\n%q", workers, told, want)
@@ -71,22 +64,18 @@ func TestTraceIsInNodeOrder(t *testing.T) {
 
 	// Where budgets protect it tells which victims, be it one.
 	var told []string
-	respecting := preemption.Evaluator{Budgets: preemption.BudgetsRespected, Trace: &preemption.Trace{
-		Protected: func(n *preemption.Node, protected []preemption.Violation) {
-			for _, v := range protected {
-				told = append(told, fmt.Sprint(n.Name, " protects ", v.Victim))
-			}
-		},
-	}}
-	if _, err := respecting.Examine(t.Context(), c, pod("preemptor", "", 10, 2)); err != nil {
-		t.Error(err)
+	respecting := preemption.Evaluator{Budgets: preemption.BudgetsRespected}
+	x, err := respecting.Examine(t.Context(), c, pod("preemptor", "", 10, 2))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range x.Nodes {
+		for _, v := range r.Protected {
+			told = append(told, fmt.Sprint(r.Node, " protects ", v.Victim))
+		}
 	}
 	if want := []string{"mixed protects ns/c", "mixed protects ns/b", "hopeless protects ns/f"}; !slices.Equal(told, want) {
 		t.Errorf("told\n%q, want\n%q", told, want)
-	}
-	quiet := preemption.Evaluator{Trace: &preemption.Trace{}}
-	if _, err := quiet.Examine(t.Context(), c, pod("preemptor", "", 10, 2)); err != nil {
-		t.Error(err)
 	}
 }
 

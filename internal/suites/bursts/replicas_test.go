@@ -79,19 +79,14 @@ func TestSparedWorkloadIsExplained(t *testing.T) {
 	state := shop()
 	state.Nodes[0].Unschedulable = true // a single candidate needs the explanation too
 	c := fixture.NewCluster(t, state)
-	var traced []string
-	e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest, Contrast: true, Trace: &preemption.Trace{
-		Removed: func(n *preemption.Node, _ []*preemption.Victim, _ preemption.Status, _ []preemption.Shortfall) {
-			traced = append(traced, n.Name)
-		},
-	}}
+	e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest, Contrast: true}
 	x, err := e.Examine(t.Context(), c, urgent(0, 1000))
 	check(t, err)
 	if text := x.Explain(); !strings.Contains(text, want) || !strings.Contains(text, "too few spare replicas") {
 		t.Errorf("the explanation is:\n%s", text)
 	}
-	if x.Exact || x.Contrast.Upstream.Delete[0].Name != "checkout" || x.Contrast.Better || len(traced) != 1 {
-		t.Errorf("exact: %t; %v; the trace has the nodes %v", x.Exact, x.Contrast, traced)
+	if x.Exact || x.Contrast.Upstream.Delete[0].Name != "checkout" || x.Contrast.Better {
+		t.Errorf("exact: %t; %v", x.Exact, x.Contrast)
 	}
 	r, err := e.PreemptGroup(t.Context(), c, gangOf(1, 1000), preemption.BestPlacement{})
 	check(t, err)

@@ -55,14 +55,17 @@ func TestRepelledPodsMatterOnlyInTheirDomain(t *testing.T) {
 	for variant, want := range map[string]struct{ evicted, tested int }{
 		"affinity": {1200, 1200}, "within": {1200, 5 * 1200}, "own namespace": {128 * 8, 19 * 60},
 	} {
-		tested := 0
-		e := preemption.Evaluator{Trace: &preemption.Trace{Reprieved: func(*preemption.Node, preemption.Step) { tested++ }}}
+		tested := make(map[*preemption.Pod]bool) // the reprieve sorts the victims that it tests
+		e := preemption.Evaluator{Compare: func(a, b *preemption.Victim) int {
+			tested[a.Pods[0]], tested[b.Pods[0]] = true, true
+			return preemption.CompareImportance(a, b)
+		}}
 		r, err := e.PreemptGroup(t.Context(), c, avoidingOthers(variant), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(r.Delete) != want.evicted || tested != want.tested {
-			t.Errorf("%s: %d pods are evicted and %d tested, want %+v", variant, len(r.Delete), tested, want)
+		if len(r.Delete) != want.evicted || len(tested) != want.tested {
+			t.Errorf("%s: %d pods are evicted and %d tested, want %+v", variant, len(r.Delete), len(tested), want)
 		}
 	}
 }

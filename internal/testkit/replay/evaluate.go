@@ -69,7 +69,7 @@ func answer(c *golden.Case, x *preemption.Examination) golden.Answer {
 		PotentialNodes: x.Potential,
 		Statuses:       map[string]string{},
 		// The judge of 1.36 runs preemption alone, without the plugin for claims.
-		Message: strings.Replace(x.Message(), preemption.NoClaims, "", 1),
+		Message: strings.Replace(x.Message(), "no new claims to deallocate, ", "", 1),
 	}
 	if x.Outcome == preemption.OutcomePreempt {
 		a.Node, a.Victims = x.Node.Name, keys(x.Victims)

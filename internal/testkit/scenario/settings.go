@@ -115,7 +115,7 @@ var orders = map[string]preemption.Order{
 	"pods":         preemption.FewestPods,
 	"start":        preemption.LatestStart,
 	"cost":         preemption.LowestCost,
-	"to-delete":    preemption.FewestToDelete,
+	"to-delete":    FewestToDelete,
 }
 
 // A sparing refuses to evict victims with a pod that has all of the labels, on

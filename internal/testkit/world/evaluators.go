@@ -133,7 +133,7 @@ func ReferenceFor(e *preemption.Evaluator, c *preemption.Cluster) preemption.Eva
 
 	// A refusal is exact only if the best victims were searched for.
 	probe := *e
-	probe.Sampling, probe.Trace, probe.Statuses = nil, nil, func(*preemption.Node) (preemption.Status, bool) {
+	probe.Sampling, probe.Statuses = nil, func(*preemption.Node) (preemption.Status, bool) {
 		return preemption.Status{Code: preemption.Unschedulable}, true
 	}
 	empty, _ := preemption.NewCluster(preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n"}}})
