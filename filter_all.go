@@ -244,3 +244,15 @@ func (r *allRun) Shortfalls() []Shortfall { return shortfalls(r.refused) }
 
 // Cause is that of the member that refused last.
 func (r *allRun) Cause() Cause { return causeOf(Status{Code: Unschedulable}, r.refused) }
+
+// prepare readies the filters for a decision; the result is never nil.
+func prepare(filters []Filter, preemptor *Pod, view View) (Prepared, error) {
+	p, err := all(filters).Prepare(preemptor, view)
+	if err != nil {
+		return nil, fmt.Errorf("preemption: pod %s: prepare: %w", preemptor, err)
+	}
+	if p == nil {
+		return preparedAll{}, nil
+	}
+	return p, nil
+}
