@@ -8,10 +8,10 @@
 // At the end it reports how many were helped at whose expense, which disruption
 // budgets were violated, and how long decisions took.
 //
-//	go run ./examples/openb
-//	go run ./examples/openb -pods 5000
-//	go run ./examples/openb -nodes 100 -seed 7 -json
-//	go run ./examples/openb -best -trace DIR
+//	go run ./internal/experiments/openb
+//	go run ./internal/experiments/openb -pods 5000
+//	go run ./internal/experiments/openb -nodes 100 -seed 7 -json
+//	go run ./internal/experiments/openb -best -trace DIR
 //
 // A pod takes a share of one GPU, or whole GPUs, and a custom filter checks each device. The
 // report says how often the nodes' sums alone would have misled. But for latencies the output

@@ -7,8 +7,8 @@
 // a whole node of 8 GPUs arrive at the lowest priority, so preemption cannot help them. They start one after the
 // other, until no plan is found.
 //
-//	go run ./examples/relocate
-//	go run ./examples/relocate -nodes 200 -finished 30
+//	go run ./internal/experiments/relocate
+//	go run ./internal/experiments/relocate -nodes 200 -finished 30
 //
 // GPUs are counted in thousandths and pooled per node, which ignores the limits of each device.
 package main

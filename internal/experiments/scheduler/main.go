@@ -4,9 +4,9 @@
 // what each policy came to. The trace is a generated sample or, with -trace, that of
 // a production cluster at Alibaba (see testdata/openb/README.md).
 //
-//	go run ./examples/scheduler
-//	go run ./examples/scheduler -nodes 12 -pods 2000
-//	go run ./examples/scheduler -timeline kube-scheduler | less
+//	go run ./internal/experiments/scheduler
+//	go run ./internal/experiments/scheduler -nodes 12 -pods 2000
+//	go run ./internal/experiments/scheduler -timeline kube-scheduler | less
 //
 // The nodes are taken evenly from the trace's 1,523, the pods in its order. In the
 // trace they come over weeks or months; here their arrivals are spread evenly over a

@@ -6,14 +6,14 @@
 // It prints use against guarantee over time, and the library's evictions beside those of the
 // usual method in a cluster of its own: evict in order until the pod fits, then put back.
 //
-//	go run ./examples/tenants
-//	go run ./examples/tenants -nodes 1523  # the whole trace, which takes a minute or more
+//	go run ./internal/experiments/tenants
+//	go run ./internal/experiments/tenants -nodes 1523  # the whole trace, which takes a minute or more
 //
 // With -batch, a batch scheduler plays the trace's GPU pods over days, on 20 nodes unless -nodes is
 // given. It prints the work lost and the time waited, with the defaults and with each choice of
 // README.md. The scheduler is in scheduler.go. With -jobs it plays your own jobs:
 //
-//	go run ./examples/tenants -batch -jobs jobs.csv -nodes 40 -guarantees ads=200,search=120
+//	go run ./internal/experiments/tenants -batch -jobs jobs.csv -nodes 40 -guarantees ads=200,search=120
 //
 // With -fair, two teams of weights 1 and 3 compete with pods of one GPU, and end at their fair
 // shares. That simulates every scheduling cycle, so it takes 100 nodes unless -nodes is given.
