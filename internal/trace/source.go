@@ -37,7 +37,7 @@ func (s Source) String() string {
 // read calls add for each row of a published file, or of the sample that stands in for it.
 func (s Source) read(name string, sample []byte, wantRows int, add func(*row)) error {
 	if s == Generated {
-		return readTable(sample, add)
+		return readTable(name+".gz", sample, add)
 	}
 	path := filepath.Join(string(s), name)
 	file, err := os.ReadFile(path)
@@ -52,7 +52,7 @@ func (s Source) read(name string, sample []byte, wantRows int, add func(*row)) e
 		return err
 	}
 	rows := 0
-	err = readTable(file, func(r *row) {
+	err = readTable(path, file, func(r *row) {
 		rows++
 		add(r)
 	})

@@ -22,7 +22,7 @@ func folderWith(t *testing.T, name string, content []byte) Source {
 }
 
 func TestSourceReadsItsFolder(t *testing.T) {
-	text, err := Unzipped(bytes.NewReader(openb.Nodes))
+	text, err := Unzipped(nodeFile+".gz", bytes.NewReader(openb.Nodes))
 	if err != nil {
 		t.Fatal(err)
 	}

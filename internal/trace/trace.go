@@ -4,7 +4,6 @@
 package trace
 
 import (
-	"bufio"
 	"bytes"
 	"compress/gzip"
 	"encoding/csv"
@@ -142,9 +141,9 @@ func Sample(nodes []Node, n int) []Node {
 	return taken
 }
 
-// readTable calls add for each row of a CSV file but the header. The file may be gzipped.
-func readTable(file []byte, add func(*row)) error {
-	text, err := Unzipped(bytes.NewReader(file))
+// readTable calls add for each row of a CSV file but the header.
+func readTable(name string, file []byte, add func(*row)) error {
+	text, err := Unzipped(name, bytes.NewReader(file))
 	if err != nil {
 		return err
 	}
@@ -172,14 +171,12 @@ func readTable(file []byte, add func(*row)) error {
 	}
 }
 
-// Unzipped returns the content of a file that may be compressed with gzip.
-func Unzipped(file io.Reader) (io.Reader, error) {
-	buffered := bufio.NewReader(file)
-	// If Peek fails, the first read fails too and reports why.
-	if magic, _ := buffered.Peek(2); string(magic) != "\x1f\x8b" {
-		return buffered, nil
+// Unzipped returns the content of a file, which is compressed if its name ends in .gz.
+func Unzipped(name string, file io.Reader) (io.Reader, error) {
+	if strings.HasSuffix(name, ".gz") {
+		return gzip.NewReader(file)
 	}
-	return gzip.NewReader(buffered)
+	return file, nil
 }
 
 // A row is one line of a table. It keeps the first error.

@@ -56,12 +56,12 @@ func TestBadTable(t *testing.T) {
 		w := gzip.NewWriter(&zipped)
 		w.Write([]byte(table))
 		w.Close()
-		err := readTable(zipped.Bytes(), func(r *row) { r.number("cpu") })
+		err := readTable("table.csv.gz", zipped.Bytes(), func(r *row) { r.number("cpu") })
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want it to contain %q", table, err, want)
 		}
 	}
-	if err := readTable([]byte("\x1f\x8bnot gzip"), func(*row) {}); err == nil {
+	if err := readTable("table.csv.gz", []byte("\x1f\x8bnot gzip"), func(*row) {}); err == nil {
 		t.Error("not gzip: no error")
 	}
 }

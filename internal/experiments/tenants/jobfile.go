@@ -73,15 +73,15 @@ func openJobFile(path string) (*jobFile, error) {
 		return nil, err
 	}
 	defer file.Close()
-	jobs, err := readJobFile(file)
+	jobs, err := readJobFile(path, file)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return jobs, nil
 }
 
-func readJobFile(file io.Reader) (*jobFile, error) {
-	text, err := readText(file)
+func readJobFile(name string, file io.Reader) (*jobFile, error) {
+	text, err := readText(name, file)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -45,16 +46,13 @@ func TestSpreadsheetsGiveTheSameJobs(t *testing.T) {
 	replace := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(cleanFile) }
 	for name, file := range map[string]string{
 		"clean":           cleanFile,
-		"gzipped":         gzipped(cleanFile),
+		"jobs.csv.gz":     gzipped(cleanFile),
 		"semicolons":      replace(",", ";", ".", ","),
 		"tabs":            replace(",", "\t\t"),
 		"bars":            replace(",", "|"),
 		"spaces":          replace(",", " , "),
 		"quotes":          replace("ads", `"ads"`, "team", `"team"`, "0.5", `"0,5"`),
 		"Windows":         "\ufeff" + replace("\n", "\r\n"),
-		"old Mac":         replace("\n", "\r"),
-		"UTF-16":          inUTF16(replace(",", "\t"), binary.LittleEndian),
-		"big-endian":      inUTF16(cleanFile, binary.BigEndian),
 		"empty rows":      replace("\n", "\n,,,,\n\n \n"),
 		"empty columns":   replace("\n", ",,\n"),
 		"a title":         "sep=,\nJobs by team; \"GPUs\n,,,,\n" + cleanFile,
@@ -65,7 +63,7 @@ func TestSpreadsheetsGiveTheSameJobs(t *testing.T) {
 		"exponents":       replace("3600", "3.6E+03"),
 		"a job of no GPU": cleanFile + "0,web,0,10,0\n",
 	} {
-		got, err := readJobFile(strings.NewReader(file))
+		got, err := readJobFile(name, strings.NewReader(file))
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -93,7 +91,7 @@ func TestTimesAsDatabasesExportThem(t *testing.T) {
 		"2024-03-04 11:00:00.000 -0800":      "19:00:00",
 		"2024-03-04 11:00:00.0000000 +01:00": "10:00:00",
 	} {
-		f, err := readJobFile(strings.NewReader(header + cell + ",ads,1,60,0"))
+		f, err := readJobFile("jobs.csv", strings.NewReader(header+cell+",ads,1,60,0"))
 		check(t, err)
 		if got := f.jobs[0].at.UTC().Format(time.RFC3339Nano); got != "2024-03-04T"+want+"Z" {
 			t.Errorf("%s is read as %s, want %s in UTC", cell, got, want)
@@ -102,7 +100,7 @@ func TestTimesAsDatabasesExportThem(t *testing.T) {
 }
 
 func TestNotesSayWhatWasNotRead(t *testing.T) {
-	f, err := readJobFile(strings.NewReader("submit,team,gpus,duration,prio\n45352.375,a,1,1,5\n0,a,0,1,5\n"))
+	f, err := readJobFile("jobs.csv", strings.NewReader("submit,team,gpus,duration,prio\n45352.375,a,1,1,5\n0,a,0,1,5\n"))
 	check(t, err)
 	want := []string{
 		"The file has no column of priorities, so all jobs have the same.",
@@ -117,7 +115,7 @@ func TestNotesSayWhatWasNotRead(t *testing.T) {
 }
 
 func TestTeamsIgnoreTheLetterCase(t *testing.T) {
-	f, err := readJobFile(strings.NewReader(cleanFile + "100,ADS,1,1,0\n"))
+	f, err := readJobFile("jobs.csv", strings.NewReader(cleanFile+"100,ADS,1,1,0\n"))
 	check(t, err)
 	if team := f.jobs[2].team; team != "ads" {
 		t.Errorf("the team is %q, want ads", team)
@@ -138,7 +136,7 @@ func TestQueueIsTheTeamOnlyIfItHasNames(t *testing.T) {
 		"submit,team,gpus,duration,queue\n0,ads,1,60,search\n":        `"queue" means the same as "team"`,
 		"submit,vc,gpus,duration,VC\n0,ads,1,60,search\n":             `"VC" means the same as "vc"`,
 	} {
-		f, err := readJobFile(strings.NewReader(file))
+		f, err := readJobFile("jobs.csv", strings.NewReader(file))
 		got := ""
 		if err != nil {
 			got = err.Error()
@@ -168,8 +166,10 @@ func TestErrorsSayWhere(t *testing.T) {
 	for _, c := range []struct{ file, want string }{
 		{"", "line 1: there is no header; begin the file with submit,team,gpus,duration"},
 		{"0,ads,1,60\n", "there is no header"},
-		{"PK\x03\x04", "save the sheet as CSV"},
-		{gzipped(cleanFile)[:40], "unexpected EOF"},
+		{"PK\x03\x04\x14\x00", `save the sheet as "CSV UTF-8"`},
+		{inUTF16(cleanFile, binary.LittleEndian), `save the sheet as "CSV UTF-8"`},
+		{strings.ReplaceAll(cleanFile, "\n", "\r"), "its line ends"},
+		{gzipped(cleanFile), "end a gzipped file's name in .gz"},
 		{"Jobs\nsubmit;team;gpus;duration (min)\n", "line 2: the header lacks a column; add one named duration or"},
 		{"submit,team,gpus,duration,Queue\n", `line 1, column 5: "Queue" means the same as "team"`},
 		{header, "line 1: no job with GPUs"},
@@ -199,8 +199,14 @@ func TestErrorsSayWhere(t *testing.T) {
 		{cleanFile + "0,\"ads,1,60,0\n0,ads,1,60,0\n", "line 4, column 2"},
 		{cleanFile + "Total,,16.5,3601.5,\n", "line 4, column 1"},
 	} {
-		if _, err := readJobFile(strings.NewReader(c.file)); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := readJobFile("jobs.csv", strings.NewReader(c.file)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: the error is %v, want it to contain %q", c.file, err, c.want)
 		}
+	}
+}
+
+func TestTruncatedGzipIsAnError(t *testing.T) {
+	if _, err := readJobFile("jobs.csv.gz", strings.NewReader(gzipped(cleanFile)[:40])); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("the error is %v, want an unexpected end", err)
 	}
 }

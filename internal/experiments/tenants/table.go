@@ -1,16 +1,14 @@
 package main
 
 import (
-	"bytes"
-	"encoding/binary"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 
 	"example.com/preemption/internal/trace"
 )
@@ -20,39 +18,26 @@ import (
 // mostBytes limits a file after unzipping, because it is held in memory.
 const mostBytes = 128 << 20
 
-// readText returns the text of a file that may be gzipped, in UTF-16, or have any line endings.
-func readText(file io.Reader) (string, error) {
-	unzipped, err := trace.Unzipped(file)
+// notCSV matches a zero byte, as in UTF-16, workbooks and archives, and a line that ends in a bare carriage return.
+var notCSV = regexp.MustCompile("\x00|\r[^\n]")
+
+// readText returns the text of a file in UTF-8, which is compressed if its name ends in .gz.
+func readText(name string, file io.Reader) (string, error) {
+	unzipped, err := trace.Unzipped(name, file)
 	if err != nil {
 		return "", err
 	}
 	data, err := io.ReadAll(io.LimitReader(unzipped, mostBytes+1))
-	if err != nil {
-		return "", err
-	}
-	var text string
 	switch {
+	case err != nil:
+		return "", err
 	case len(data) > mostBytes:
 		return "", fmt.Errorf("it has more than %d MiB; leave out other columns, or replay a shorter period", mostBytes>>20)
-	case bytes.HasPrefix(data, []byte("PK\x03\x04")):
-		return "", errors.New("it is a workbook or a zip archive; save the sheet as CSV")
-	case bytes.HasPrefix(data, []byte("\xff\xfe")):
-		text = fromUTF16(data, binary.LittleEndian)
-	case bytes.HasPrefix(data, []byte("\xfe\xff")):
-		text = fromUTF16(data, binary.BigEndian)
-	default:
-		text = string(data)
+	case notCSV.Match(data):
+		return "", errors.New("its encoding or its line ends are not those of CSV in UTF-8; save the sheet as \"CSV UTF-8\", " +
+			"or end a gzipped file's name in .gz")
 	}
-	text = strings.TrimPrefix(text, "\ufeff")
-	return strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n"), nil
-}
-
-func fromUTF16(data []byte, order binary.ByteOrder) string {
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i:])
-	}
-	return string(utf16.Decode(units))
+	return strings.TrimPrefix(string(data), "\ufeff"), nil
 }
 
 // A column is known by any of its headings. Messages use the first.
