@@ -1,6 +1,7 @@
 package gangs
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -48,24 +49,31 @@ func avoidingOthers(variant string) *preemption.Gang {
 	return g
 }
 
+// A countingContext counts how often it is checked, which the reprieve does for each victim and each affected member.
+type countingContext struct {
+	context.Context
+	checks int
+}
+
+func (c *countingContext) Err() error {
+	c.checks++
+	return c.Context.Err()
+}
+
 // Kept together, the gang clears one rack, and no other pod is put to the test. In a namespace of its own it avoids
 // nobody, so only the pods of its 19 nodes are.
 func TestRepelledPodsMatterOnlyInTheirDomain(t *testing.T) {
 	c := fullRacks(t, 5)
-	for variant, want := range map[string]struct{ evicted, tested int }{
-		"affinity": {1200, 1200}, "within": {1200, 5 * 1200}, "own namespace": {128 * 8, 19 * 60},
+	for variant, want := range map[string]struct{ evicted, tested, checksEach int }{
+		"affinity": {1200, 1200, 150}, "within": {1200, 5 * 1200, 150}, "own namespace": {128 * 8, 19 * 60, 15},
 	} {
-		tested := make(map[*preemption.Pod]bool) // the reprieve sorts the victims that it tests
-		e := preemption.Evaluator{Compare: func(a, b *preemption.Victim) int {
-			tested[a.Pods[0]], tested[b.Pods[0]] = true, true
-			return preemption.CompareImportance(a, b)
-		}}
-		r, err := e.PreemptGroup(t.Context(), c, avoidingOthers(variant), nil)
+		ctx := &countingContext{Context: t.Context()}
+		r, err := new(preemption.Evaluator).PreemptGroup(ctx, c, avoidingOthers(variant), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(r.Delete) != want.evicted || len(tested) != want.tested {
-			t.Errorf("%s: %d pods are evicted and %d tested, want %+v", variant, len(r.Delete), len(tested), want)
+		if len(r.Delete) != want.evicted || ctx.checks > want.tested*want.checksEach {
+			t.Errorf("%s: %d pods are evicted after %d checks, want %+v", variant, len(r.Delete), ctx.checks, want)
 		}
 	}
 }
