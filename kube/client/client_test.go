@@ -97,7 +97,7 @@ func TestEvict(t *testing.T) {
 		verbs, patch  string
 		want          error
 	}{
-		{"it succeeds", "", metav1.ObjectMeta{Name: "victim"}, "patch delete", "preempted for pod default/urgent", nil},
+		{"it succeeds", "", metav1.ObjectMeta{Name: "victim"}, "patch delete", "default-scheduler: preempting to accommodate a higher priority pod", nil},
 		{"the mark is refused", "patch", metav1.ObjectMeta{Name: "victim"}, "patch get", "", denial},
 		{"the deletion is refused", "delete", metav1.ObjectMeta{Name: "victim"}, "patch delete get patch", `"status":"False"`, denial},
 		{"the server refuses everything", "*", metav1.ObjectMeta{Name: "victim"}, "patch get", "", denial},

@@ -12,6 +12,7 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/redact"
 )
 
 // A FilterHandle is the part of the framework's handle that a [Selector] needs.
@@ -57,7 +58,8 @@ type Selector struct {
 }
 
 // Select does the work of a plugin's SelectVictimsOnNode. It returns the pods to evict, the most important first,
-// and how many of them violate a PDB. If the node is infeasible, the status says why.
+// and how many of them violate a PDB. If the node is infeasible, the status says why. It names no PDB of another
+// namespace, because it ends up in the preemptor's condition.
 //
 // It changes state and node, so they must be copies, as those from the evaluator and from [Narrow] are. A PDB must
 // not be modified once it has been given here.
@@ -92,7 +94,7 @@ func (s *Selector) Select(ctx context.Context, state fwk.CycleState, preemptor *
 	case err != nil:
 		return nil, 0, fwk.AsStatus(err)
 	case !selection.Status.Fits() && run.last.IsSuccess(): // no filter has refused, but a respected PDB
-		return nil, 0, fwk.NewStatus(fwk.Unschedulable, selection.Status.Reasons...)
+		return nil, 0, fwk.NewStatus(fwk.Unschedulable, redact.Reasons(selection.Status.Reasons, preemptor.Namespace)...)
 	case !selection.Status.Fits():
 		return nil, 0, run.last
 	}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 
+	"example.com/preemption"
 	"example.com/preemption/kube/postfilter"
 )
 
@@ -120,5 +121,23 @@ func TestPodThatResizesDoesNotEvictItself(t *testing.T) {
 	preemptor.Spec.NodeName = "a"
 	if got := selected(t, s, preemptor, fullNode("a", 1, 2)); got != "[a2]" {
 		t.Errorf("the answer is %s, want [a2]", got)
+	}
+}
+
+func TestRefusalNamesOnlyThePDBsOfThePreemptorsNamespace(t *testing.T) {
+	s := &postfilter.Selector{Handle: handle{}, Budgets: preemption.BudgetsRespected}
+	pdb := &policy.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "payroll", Name: "salaries"},
+		Spec:       policy.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"name": "a1"}}},
+	}
+	for namespace, want := range map[string]string{
+		"payroll": "Unschedulable: Victims are protected by disruption budget payroll/salaries",
+		"shop":    "Unschedulable: Victims are protected by a disruption budget in another namespace",
+	} {
+		preemptor, node := newPod("urgent", 10), fullNode("a", 1)
+		preemptor.Namespace, node.pods[0].GetPod().Namespace = namespace, pdb.Namespace
+		if got := selected(t, s, preemptor, node, pdb); got != want {
+			t.Errorf("a pod of %s is told %q, want %q", namespace, got, want)
+		}
 	}
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/redact"
 	"example.com/preemption/kube/stable"
 )
 
@@ -22,6 +22,9 @@ const maxNote = 1024
 // MarkUnschedulable says why a pod is pending, with kube-scheduler's condition PodScheduled and its
 // event FailedScheduling. Autoscalers add nodes for pods with that condition.
 //
+// Where the library's reasons name a PDB or a workload of another namespace, the message gets "in another namespace"
+// instead of that name. Log the message if you need the names.
+//
 // It writes nothing if the pod has that message already, or has changed since it was converted: the
 // change leads to another attempt. So it can be called in every cycle.
 func MarkUnschedulable(ctx context.Context, c kubernetes.Interface, pod *preemption.Pod, message string) error {
@@ -29,6 +32,7 @@ func MarkUnschedulable(ctx context.Context, c kubernetes.Interface, pod *preempt
 	if object == nil {
 		return fmt.Errorf("mark pod %s unschedulable: it was not converted from a Kubernetes pod", pod)
 	}
+	message = redact.Text(message, pod.Namespace)
 	condition := v1.PodCondition{
 		Type: v1.PodScheduled, Status: v1.ConditionFalse, Reason: v1.PodReasonUnschedulable,
 		Message: message, LastTransitionTime: metav1.Now(),
@@ -56,7 +60,7 @@ func MarkUnschedulable(ctx context.Context, c kubernetes.Interface, pod *preempt
 }
 
 func failedScheduling(pod *v1.Pod, message string) *eventsv1.Event {
-	now, scheduler := metav1.NowMicro(), cmp.Or(pod.Spec.SchedulerName, v1.DefaultSchedulerName)
+	now, scheduler := metav1.NowMicro(), schedulerOf(pod)
 	return &eventsv1.Event{
 		// The pod's name may be too long for a suffix.
 		ObjectMeta:          metav1.ObjectMeta{Namespace: pod.Namespace, Name: fmt.Sprintf("%s.%x", pod.UID, now.UnixNano())},
