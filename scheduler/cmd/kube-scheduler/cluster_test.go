@@ -55,6 +55,8 @@ type cluster struct {
 	onDelete atomic.Pointer[func(w http.ResponseWriter, pod string, forward func(http.ResponseWriter))]
 	// onVersion, if set, answers the schedulers' requests for the API server's version.
 	onVersion atomic.Pointer[func(w http.ResponseWriter)]
+	// down has the schedulers' connections fail.
+	down atomic.Bool
 }
 
 func startCluster(t *testing.T, apiServerFlags ...string) *cluster {
@@ -78,6 +80,9 @@ func startCluster(t *testing.T, apiServerFlags ...string) *cluster {
 	proxy := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) },
 		Transport: transport, FlushInterval: -1, ErrorLog: log.New(io.Discard, "", 0)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c.down.Load() {
+			panic(http.ErrAbortHandler)
+		}
 		if handle := c.onDelete.Load(); handle != nil && removesPod(r) {
 			pod := path.Base(strings.TrimSuffix(r.URL.Path, "/eviction"))
 			// Once forward has returned, the API server is done with the request.
@@ -161,6 +166,14 @@ func (c *cluster) start(binary, config string, flags ...string) *controlplane.Pr
 		config += "\nclientConnection: {kubeconfig: " + c.kubeconfig + "}\n"
 	}
 	return c.Run(c.t, binary, append([]string{"--config=" + c.WriteFile(c.t, config), "--bind-address=127.0.0.1", "--secure-port=0"}, flags...)...)
+}
+
+func (c *cluster) wantFailure(p *controlplane.Process, want string) {
+	c.t.Helper()
+	c.await("the scheduler to exit", p.Exited)
+	if p.ExitCode() != 1 || !strings.Contains(p.Output(), want) {
+		c.t.Errorf("exit code %d, want 1 and %q in:\n%s", p.ExitCode(), want, p.Output())
+	}
 }
 
 func cpus(n int) v1.ResourceList {
