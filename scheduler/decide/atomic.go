@@ -27,7 +27,7 @@ func (r *round) remainders(ctx context.Context) (rounds []*round) {
 		if len(rest) == 0 || !slices.ContainsFunc(members, preempted) {
 			continue
 		}
-		reservation, exceeded := r.d.evictions.reserve(rest, r.guard.respects())
+		reservation, exceeded := r.d.evictions.ledger.Reserve(rest, r.guard.respects())
 		if len(exceeded) > 0 {
 			klog.FromContext(ctx).Info("A PDB protects the rest of a pod group", "group", klog.KRef(key.Namespace, key.Name))
 			continue

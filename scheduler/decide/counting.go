@@ -16,13 +16,13 @@ import (
 	"example.com/preemption/kube"
 )
 
-// With CountNominees the library decides as if a pod's nominated siblings had started. The profile's filters have to
+// The library decides as if a pod's nominated siblings had started. The profile's filters have to
 // confirm that decision, so they are told of the same nominees.
 
 // mayCount reports whether the pod counts nominees at all.
 func (a *attempt) mayCount() bool {
 	// A pod that has lost its room would evict in vain again whenever a sibling retries a failing eviction.
-	if !a.policy.CountNominees || a.policy.Shadow || a.turn.preemptor.lostRoom || a.whyLeft() != "" {
+	if a.guard == nil || a.policy.Shadow || a.turn.preemptor.lostRoom || a.whyLeft() != "" {
 		return false
 	}
 	if len(a.promised) > 0 { // the library counts only for a pod that fits nowhere

@@ -15,7 +15,7 @@ import (
 
 // crossCheck runs kube-scheduler's whole search, over every node, and compares
 // its choice with the library's by the five criteria; and with the choice that
-// its sample would have led to. Under a policy the search keeps to that.
+// its sample would have led to. With a guard the search keeps to the policy.
 // A decision may depart from the library's cheapest answer on purpose, so it is
 // that answer which must not be worse.
 func (d *Decider) crossCheck(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, statuses fwk.NodeToStatusReader, budgets budgetLister, g *guard,

@@ -60,7 +60,6 @@ func TestHarmAgreesWithTheLibrary(t *testing.T) {
 		on := map[string][]*v1.Pod{"a": mixedPods(chance, "a"), "b": mixedPods(chance, "b")}
 		all := slices.Concat(on["a"], on["b"], mixedPods(chance, "small"), mixedPods(chance, ""))
 		d := deciderSeeing(t, all...)
-		d.policy.SpareLastReplicas = true
 		state := preemption.ClusterState{Nodes: []*preemption.Node{node("a", 5), node("b", 5), node("small", 4)}}
 		for _, object := range all {
 			pod, err := kube.PodRequesting(object, preemption.Resources{preemption.CPU: 1}, nil)

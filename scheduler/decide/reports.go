@@ -2,7 +2,7 @@ package decide
 
 import "time"
 
-// Reports are told what happens under a [Policy], for metrics. Each may be nil, and may be called
+// Reports are told what happens after [Decider.Enforce], for metrics. Each may be nil, and may be called
 // concurrently.
 type Reports struct {
 	// OldestHeldBack is told twice a second for how long the oldest held-back pod has been; zero if

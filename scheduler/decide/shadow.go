@@ -48,7 +48,7 @@ func (p *preemptor) intend(intent Decision) {
 
 // A comparison is the policy's view of a preemption, from before its victims count in the ledger.
 type comparison struct {
-	guard  *guard // nil if the policy is upstream's
+	guard  *guard
 	intent Decision
 	now    time.Time
 	spares bool // the policy's victims avoid an outage, or spare unique pods
@@ -68,20 +68,17 @@ func (r *round) reportShadow(ctx context.Context) {
 		return
 	}
 	d, c, g, intent := r.d, r.candidate, r.shadow.guard, &r.shadow.intent
-	victims, violations := r.victims, int(c.Victims().NumPDBViolations)
+	victims, violations := r.victims, g.budgets.Violations(r.victims)
 	report := ShadowReport{Result: ShadowUnknown, Spared: map[Rule]int{}}
 	for _, pod := range evicted {
 		if rule, _ := d.policy.protectsPod(pod, r.shadow.now); rule != noRule {
 			report.Spared[rule]++
 		}
 	}
-	var violated []*ledger.Budget
-	if g != nil && g.budgets != nil {
-		violations, violated = g.budgets.Violations(victims), g.budgets.Tally().Try(evicted)
-		saved := g.budgets.Violations(evicted) - intent.Violations
-		if saved > 0 && (g.respects() || intent.Outcome == Preempts || intent.Outcome == Waits) {
-			report.Spared[RuleBudgets] = saved
-		}
+	violated := g.budgets.Tally().Try(evicted)
+	saved := g.budgets.Violations(evicted) - intent.Violations
+	if saved > 0 && (g.respects() || intent.Outcome == Preempts || intent.Outcome == Waits) {
+		report.Spared[RuleBudgets] = saved
 	}
 	switch {
 	case intent.Outcome == Unhelpful, intent.Outcome == Waits:
@@ -104,10 +101,10 @@ func (r *round) reportShadow(ctx context.Context) {
 // equallyGood reports whether kube-scheduler's victims tie with the policy's. It breaks ties by
 // chance, which is no difference worth a report. Custom hooks may tell any two nodes apart.
 func equallyGood(g *guard, intent *Decision, victims []*v1.Pod, violations int) bool {
-	if g != nil && (g.accept != nil || g.customOrders) && len(victims) > 0 && victims[0].Spec.NodeName != intent.Node {
+	if (g.accept != nil || g.customOrders) && len(victims) > 0 && victims[0].Spec.NodeName != intent.Node {
 		return false
 	}
-	if g != nil && g.d.policy.SparePinned && countPinned(victims) != countPinned(intent.Victims) {
+	if g.d.policy.SparePinned && countPinned(victims) != countPinned(intent.Victims) {
 		return false
 	}
 	ours := candidateOf(&extenderv1.Victims{Pods: intent.Victims, NumPDBViolations: int64(intent.Violations)})

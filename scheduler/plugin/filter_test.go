@@ -97,7 +97,7 @@ func TestWhoIsKeptOutOfALowerNomineesRoom(t *testing.T) {
 		"an extender that filters":      {extendedBy(passiveExtender{filters: true, interested: true}), false},
 		"an extender that preempts":     {func(s *setup, _ *v1.Pod) { paths["extender"](s) }, false},
 		"no arguments":                  {func(s *setup, _ *v1.Pod) { s.args = Args{} }, false},
-		"other arguments":               {func(s *setup, _ *v1.Pod) { s.args = Args{CountNominees: true, SpareLastReplicas: true} }, false},
+		"other arguments":               {func(s *setup, _ *v1.Pod) { s.args = Args{Budgets: BudgetsRespected} }, false},
 		"shadow mode":                   {func(s *setup, _ *v1.Pod) { s.args.Shadow = true }, false},
 		"room for both":                 {func(s *setup, _ *v1.Pod) { s.nodes[2] = node("n3", 4000) }, false},
 		"a critical pod":                {func(_ *setup, p *v1.Pod) { *p.Spec.Priority = scheduling.SystemCriticalPriority }, false},

@@ -37,10 +37,8 @@ func (b *policyBench) wantAwaitsTurn(p *v1.Pod) string {
 func TestVictimsGoAtThePaceOfTheirPDB(t *testing.T) {
 	for name, change := range map[string]func(*setup){
 		"an exempt preemptor": func(*setup) {},
-		"exact":               func(s *setup) { s.args = Args{Budgets: BudgetsExact, EvictInTurn: "1h"} },
-		"best":                paths["best"],
+		"exact":               func(s *setup) { s.args = Args{EvictInTurn: "1h"} },
 		"cross-check":         paths["cross-check"],
-		"last replicas":       paths["last replicas"],
 		"custom filter":       paths["custom filter"],
 	} {
 		t.Run(name, func(t *testing.T) {

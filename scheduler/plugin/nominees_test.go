@@ -18,7 +18,7 @@ func spreadReplica(name string) *v1.Pod {
 
 // besideASibling has a replica on n1, so the first new one evicts on n2. Each node is a zone, and n1 has these other pods.
 func besideASibling(t *testing.T, onN1 ...*v1.Pod) *policyBench {
-	s := setup{args: Args{CountNominees: true, CrossCheck: CrossCheckFull}, nodes: []*v1.Node{node("n1", 2000), node("n2", 4000)}}
+	s := setup{args: Args{CrossCheck: CrossCheckFull}, nodes: []*v1.Node{node("n1", 2000), node("n2", 4000)}}
 	s.nodes[0].Labels["zone"], s.nodes[1].Labels["zone"] = "a", "b"
 	s.pods = append(onN1, ready(pod("web", "n1", 100, 0, 1), "web"), pod("cheap", "n2", 1, 2000, 1), pod("next", "n2", 2, 2000, 1))
 	b, first := newPolicyBench(t, s), spreadReplica("first")

@@ -253,8 +253,8 @@ func TestNoEvictionOnANodeThatHasBeenClosed(t *testing.T) {
 }
 
 // A pod that the queue keeps out would miss a node that is added during its evictions.
-func TestPreemptorIsGatedOnlyWithoutAPolicy(t *testing.T) {
-	for _, args := range []Args{{}, {Budgets: BudgetsRespected}} {
+func TestPreemptorIsGatedOnlyInShadowMode(t *testing.T) {
+	for _, args := range []Args{{}, {Budgets: BudgetsRespected}, {Shadow: true}} {
 		s := crowded()
 		s.args, s.features.EnableAsyncPreemption = args, true
 		b, a, asked := newPolicyBench(t, s), urgent("a"), make(chan struct{})
@@ -264,7 +264,7 @@ func TestPreemptorIsGatedOnlyWithoutAPolicy(t *testing.T) {
 		})
 		b.fatal(b.pods.Add(a))
 		b.postFilter(a)
-		if gated := !b.plugin.PreEnqueue(t.Context(), a).IsSuccess(); gated != (args.Budgets == "") {
+		if gated := !b.plugin.PreEnqueue(t.Context(), a).IsSuccess(); gated != args.Shadow {
 			t.Errorf("%+v: gated is %t", args, gated)
 		}
 		close(asked)

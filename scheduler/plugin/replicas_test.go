@@ -38,9 +38,9 @@ func services(args Args, names ...string) setup {
 // Three preemptors are decided before the snapshot shows any victim as terminating.
 func TestLastReplicasGoLastInABurst(t *testing.T) {
 	for _, more := range []string{"", "crossCheck: Full", "nodes: Sample", "nodes: Sample, crossCheck: Full",
-		"budgets: Respected, victims: Best, sparePinned: true", "budgets: Exact, evictInTurn: 1m, minRunTime: 1m"} {
+		"budgets: Respected, sparePinned: true", "evictInTurn: 1m, minRunTime: 1m"} {
 		t.Run(more, func(t *testing.T) {
-			args, err := parseArgs(&runtime.Unknown{Raw: []byte("{spareLastReplicas: true, " + more + "}")})
+			args, err := parseArgs(&runtime.Unknown{Raw: []byte("{" + more + "}")})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -51,7 +51,7 @@ func TestLastReplicasGoLastInABurst(t *testing.T) {
 			b.wantEvicts(urgent("c"), "n1", "checkout-n1-0")
 			b.wantAgreement()
 
-			s.args.SpareLastReplicas = false
+			s.args.Shadow = true
 			newPolicyBench(t, s).wantEvicts(urgent("a"), "n1", "checkout-n1-0")
 		})
 	}
@@ -63,7 +63,7 @@ func TestLastReplicasInShadowMode(t *testing.T) {
 		{"search-n1-0", "checkout-n1-0", "other_victims"},
 		{"checkout-n1-0", "search-n1-0", "same"},
 	} {
-		b := newPolicyBench(t, setup{args: Args{SpareLastReplicas: true, Shadow: true}, nodes: []*v1.Node{node("n1", 4000), node("small", 100)},
+		b := newPolicyBench(t, setup{args: Args{Shadow: true}, nodes: []*v1.Node{node("n1", 4000), node("small", 100)},
 			pods: slices.Concat(replicas("checkout", "n1", 1, 2000, 1), replicas("search", "n1", 1, 2000, 1), replicas("search", "small", 1, 100, 1))})
 		b.plugin.MoreImportantVictim = func(x, _ victim) bool { return x.Pods()[0].GetPod().Name == c.kept }
 		shadowDecisions.Reset()
@@ -78,21 +78,19 @@ func TestLastReplicasInShadowMode(t *testing.T) {
 func TestResumedPreemptorSparesLastReplicas(t *testing.T) {
 	job := []*v1.Pod{ownedBy("Job", "job", pod("job", "n2", 10, 2000, 2))}
 	for name, c := range map[string]struct {
-		rest, other   []*v1.Pod
-		with, without string
+		rest, other []*v1.Pod
+		want        string
 	}{
-		"a move would cause an outage": {replicas("search", "n1", 2, 1000, 2), replicas("checkout", "n2", 1, 2000, 2), "n1", "n2"},
-		"a move avoids an outage":      {replicas("checkout", "n1", 1, 1000, 2), replicas("search", "n2", 2, 2000, 2), "n2", "n1"},
-		"that takes too many pods":     {replicas("checkout", "n1", 1, 1000, 2), replicas("search", "n2", 4, 2000, 2), "n1", "n1"},
-		"a Job is no substitute":       {replicas("checkout", "n1", 1, 1000, 2), job, "n1", "n1"},
+		"a move would cause an outage": {replicas("search", "n1", 2, 1000, 2), replicas("checkout", "n2", 1, 2000, 2), "n1"},
+		"a move avoids an outage":      {replicas("checkout", "n1", 1, 1000, 2), replicas("search", "n2", 2, 2000, 2), "n2"},
+		"that takes too many pods":     {replicas("checkout", "n1", 1, 1000, 2), replicas("search", "n2", 4, 2000, 2), "n1"},
+		"a Job is no substitute":       {replicas("checkout", "n1", 1, 1000, 2), job, "n1"},
 	} {
-		for on, want := range map[bool]string{true: c.with, false: c.without} {
-			s := halfCleared()
-			s.args.SpareLastReplicas, s.nodes = on, append(s.nodes, node("small", 100))
-			s.pods = slices.Concat(s.pods[:1], c.rest, c.other, replicas("search", "small", 1, 100, 1))
-			if got, status := newPolicyBench(t, s).schedule(nominatedTo("n1", urgent("a"))); got != want {
-				t.Errorf("%s, with the argument %t: node %q (%v), want %s", name, on, got, status, want)
-			}
+		s := halfCleared()
+		s.nodes = append(s.nodes, node("small", 100))
+		s.pods = slices.Concat(s.pods[:1], c.rest, c.other, replicas("search", "small", 1, 100, 1))
+		if got, status := newPolicyBench(t, s).schedule(nominatedTo("n1", urgent("a"))); got != c.want {
+			t.Errorf("%s: node %q (%v), want %s", name, got, status, c.want)
 		}
 	}
 }
@@ -100,7 +98,7 @@ func TestResumedPreemptorSparesLastReplicas(t *testing.T) {
 // The pod needs checkout and one replica of search, or four of search. Each round evicts one pod.
 func TestInterruptedEvictionsStillSpareTheLastReplica(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newPolicyBench(t, setup{args: Args{SpareLastReplicas: true, Budgets: BudgetsRespected}, nodes: []*v1.Node{node("n1", 4000)},
+		b := newPolicyBench(t, setup{args: Args{Budgets: BudgetsRespected}, nodes: []*v1.Node{node("n1", 4000)},
 			pods: slices.Concat(replicas("checkout", "n1", 1, 1500, 2), replicas("search", "n1", 5, 2500, 1))})
 		var evicted []string
 		allowed := 0
@@ -131,7 +129,7 @@ func TestChangedAnnotationOrReadinessReachesTheDecision(t *testing.T) {
 		"unique":             {func(p *v1.Pod) { p.Annotations = map[string]string{"karpenter.sh/do-not-disrupt": "true"} }, "n2"},
 		"the only ready pod": {func(p *v1.Pod) { ready(p, "web") }, "n2"},
 	} {
-		s := services(Args{SpareLastReplicas: true}, "web", "search", "search", "web")
+		s := services(Args{}, "web", "search", "search", "web")
 		b := newPolicyBench(t, s)
 		b.wantEvicts(pod("lowest", "", 1, 2000, 0), "")
 		s.pods[0] = s.pods[0].DeepCopy()

@@ -210,18 +210,23 @@ func TestAtomicGroupIsFinished(t *testing.T) {
 	}
 }
 
-// The victims take long to stop, and a node may have been added while the queue dropped events.
-func TestTriedAgainAfterItsEvictions(t *testing.T) {
-	for _, policy := range []bool{false, true} {
+// The victims take long to stop. An attempt during the evictions only waits, so it may have missed a change.
+func TestTriedAgainAfterItsEvictionsOnlyIfItHasWaitedForThem(t *testing.T) {
+	for _, waited := range []bool{false, true} {
 		s := crowded()
-		s.features.EnableAsyncPreemption = true
-		if !policy {
-			s.args = Args{}
-		}
-		b := newPolicyBench(t, s)
+		s.args, s.features.EnableAsyncPreemption = Args{}, true
+		b, answer := newPolicyBench(t, s), make(chan struct{})
+		b.onRemoval(func(string) error {
+			<-answer
+			return nil
+		})
 		b.fatal(b.pods.Add(urgent("a")))
 		b.postFilter(urgent("a")) // schedule's nomination would race with the executor's read of it
-		if policy {
+		if waited {
+			b.postFilter(urgent("a"))
+		}
+		close(answer)
+		if waited {
 			b.wantActivated("a")
 			b.nominated["n1"] = []*v1.Pod{urgent("a")}
 			if _, status, _ := b.postFilter(urgent("a")); !strings.Contains(status.Message(), "terminating") {

@@ -15,8 +15,8 @@ import (
 // The only node has one low pod, and a lower nominee waits for half of its room. The preemptor needs the other half.
 func TestOnlyAnEvictionClearsALowerNomination(t *testing.T) {
 	for _, policy := range []string{
-		"", "budgets: Exact", "budgets: Respected", "budgets: Respected, violateBudgetsFromPriority: 100, evictInTurn: 5m",
-		"victims: Best", "minRunTime: 1s", "neverEvict: {matchLabels: {app: web}}", "sparePinned: true", "spareLastReplicas: true",
+		"", "budgets: Respected", "budgets: Respected, violateBudgetsFromPriority: 100, evictInTurn: 5m",
+		"minRunTime: 1s", "neverEvict: {matchLabels: {app: web}}", "sparePinned: true",
 		"waitForTerminating: 1m", "crossCheck: Full", "nodes: Sample, minCandidateNodesAbsolute: 1",
 	} {
 		inVirtualTime(t, policy, func(t *testing.T) {

@@ -24,7 +24,7 @@ import (
 // TestRandomBursts runs the same seeded bursts under the stock scheduler and under this one, with
 // a real disruption controller. In a fifth the scheduler is killed at a deletion, and in another
 // fifth half the deletions fail. Victims are not replaced. Under this scheduler, a preemptor may stay
-// pending only if the reprieve finds no victims that keep every PDB. It runs when BURSTS is set:
+// pending only if no set of victims keeps every PDB. It runs when BURSTS is set:
 //
 //	BURSTS=50 go test ./cmd/kube-scheduler -run TestRandomBursts -v -parallel 3 -timeout 1h
 func TestRandomBursts(t *testing.T) {
@@ -37,9 +37,8 @@ func TestRandomBursts(t *testing.T) {
 	}
 	ours := sample(t, respected...)
 	for name, config := range map[string]string{
-		"stock":          ours[:strings.Index(ours, "  plugins:")],
-		"Respected":      ours,
-		"Respected+Best": strings.Replace(ours, "victims: Reprieve", "victims: Best", 1),
+		"stock":     ours[:strings.Index(ours, "  plugins:")],
+		"Respected": ours,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -56,7 +55,7 @@ func TestRandomBursts(t *testing.T) {
 					o := b.run(c.in(t), name != "stock", func() *controlplane.Process {
 						return c.start(binary, config+"podMaxBackoffSeconds: 1\n", "--leader-elect=false")
 					})
-					if name != "stock" && (o.broken > 0 || o.stuck > 0) || name == "Respected+Best" && o.needless > 0 {
+					if name != "stock" && (o.broken > 0 || o.stuck > 0 || o.needless > 0) {
 						t.Errorf("%+v", o)
 					}
 					sum.add(o)

@@ -142,8 +142,8 @@ func (s *soak) restart(end func(*controlplane.Process)) {
 		end(s.scheduler)
 	}
 	// Only the best set is sure to be found wherever the judge finds one.
-	config := sample(s.t, append(slices.Clone(respected), "victims: Reprieve", "victims: Best",
-		"# spareLastReplicas", "spareLastReplicas", "# neverEvict", "neverEvict", "# minRunTime: 10m", fmt.Sprint("minRunTime: ", soakRunTime))...)
+	config := sample(s.t, append(slices.Clone(respected),
+		"# neverEvict", "neverEvict", "# minRunTime: 10m", fmt.Sprint("minRunTime: ", soakRunTime))...)
 	s.port = controlplane.FreePorts(s.t, 1)[0]
 	s.scheduler = s.start("", config, "--leader-elect=false", "--secure-port="+s.port,
 		"--authorization-always-allow-paths=/metrics")

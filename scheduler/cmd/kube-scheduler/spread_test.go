@@ -17,8 +17,8 @@ const zoneSpread = `      topologySpreadConstraints:
 // A service runs in two of three zones, and grows by twelve pods on twelve full nodes.
 func TestSpreadDeploymentEvictsOnceForEachReplica(t *testing.T) {
 	const nodes, first, added = 12, 2, 12
-	for _, counts := range []bool{true, false} {
-		t.Run(fmt.Sprint("countNominees=", counts), func(t *testing.T) {
+	for _, shadow := range []bool{false, true} {
+		t.Run(fmt.Sprint("shadow=", shadow), func(t *testing.T) {
 			t.Parallel()
 			c := startCluster(t)
 			c.StartControllers(t, "deployment", "replicaset")
@@ -26,7 +26,7 @@ func TestSpreadDeploymentEvictsOnceForEachReplica(t *testing.T) {
 				c.node(fmt.Sprint("n", i), 6)
 				c.Kubectl(t, "", "label", "node", fmt.Sprint("n", i), fmt.Sprint("zone=", i%3))
 			}
-			c.start("", sample(t, "# countNominees: true", fmt.Sprint("countNominees: ", counts)), "--leader-elect=false")
+			c.start("", sample(t, "# shadow: true", fmt.Sprint("shadow: ", shadow)), "--leader-elect=false")
 			victims := map[string]bool{}
 			scale := func(name string, replicas int, class, more string) {
 				c.Kubectl(t, fmt.Sprintf(rolloutManifest, name, replicas, class, 1, 0)+more, "apply", "-f", "-")
@@ -47,8 +47,8 @@ func TestSpreadDeploymentEvictsOnceForEachReplica(t *testing.T) {
 			scale("web", first, "p100", zoneSpread)
 			scale("batch", 3*nodes-first, "p10", "")
 			scale("web", first+added, "p100", zoneSpread)
-			if (len(victims) == added) != counts {
-				t.Errorf("%d victims, want %d with the argument and more without", len(victims), added)
+			if (len(victims) == added) == shadow {
+				t.Errorf("%d victims, want %d from the plugin and more from kube-scheduler", len(victims), added)
 			}
 		})
 	}

@@ -15,10 +15,7 @@ import (
 
 func TestOneForEachScheduler(t *testing.T) {
 	ours, other := informers.NewSharedInformerFactory(fake.NewSimpleClientset(), 0), informers.NewSharedInformerFactory(fake.NewSimpleClientset(), 0)
-	if err := For(t.Context(), ours).Enable(); err != nil {
-		t.Fatal(err)
-	}
-	if !For(t.Context(), ours).Enabled() || For(t.Context(), other).Enabled() {
+	if first := For(t.Context(), ours); For(t.Context(), ours) != first || For(t.Context(), other) == first {
 		t.Error("want one ledger for each scheduler")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-const allWaits = "spareLastReplicas: true, budgets: Respected, waitForTerminating: 1m, countNominees: true"
+const allWaits = "budgets: Respected, waitForTerminating: 1m"
 
 func delayWith(args string) string { return "{preemptionDelay: 2m, " + args + "}" }
 

@@ -18,8 +18,13 @@ import (
 
 // The twin of a cluster has the same GPUs as an extended resource of its nodes.
 
-func TestAPodEvictsWhatStockEvictsInTheTwin(t *testing.T) {
-	stock, own := profileWith(t, stockArgs), withDevices(profileWith(t, "{}"))
+func TestAPodEvictsTheSameAsInTheTwin(t *testing.T) {
+	t.Run("by default", func(t *testing.T) { wantVictimsOfTheTwin(t, "{}", "{}") })
+	t.Run("in shadow mode, as stock", func(t *testing.T) { wantVictimsOfTheTwin(t, "{shadow: true}", stockArgs) })
+}
+
+func wantVictimsOfTheTwin(t *testing.T, args, twinArgs string) {
+	twin, own := profileWith(t, twinArgs), withDevices(profileWith(t, args))
 	for seed := range uint64(size.Of(16, 100)) * *scale {
 		victimsWith := func(gpus gpuKind, profile config.KubeSchedulerProfile) (victims []string) {
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -35,7 +40,7 @@ func TestAPodEvictsWhatStockEvictsInTheTwin(t *testing.T) {
 			})
 			return victims
 		}
-		want := victimsWith(ofNodes, stock)
+		want := victimsWith(ofNodes, twin)
 		for _, gpus := range []gpuKind{byClaims, ofClass} {
 			if got := victimsWith(gpus, own); !slices.Equal(got, want) {
 				t.Errorf("seed %d, %s: the victims are %v, want %v", seed, gpus, got, want)

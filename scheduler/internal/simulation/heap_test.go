@@ -61,7 +61,7 @@ func (p *play) deleteEverything() {
 
 func TestHeapStaysFlatWhileObjectsPassThrough(t *testing.T) {
 	const waves, jobsPerWave, bytesPerJob = 50, 20, 100
-	_, policy := trouble{minRunTime: time.Minute, spareLastReplicas: true}.profiles(t)
+	_, policy := trouble{minRunTime: time.Minute, services: true}.profiles(t)
 	for name, profile := range map[string]config.KubeSchedulerProfile{"default": withoutArgs(policy), "policy": policy} {
 		t.Run(name, func(t *testing.T) {
 			stage(t, trouble{}, 0, profile, func(*play) {}, func(p *play) {

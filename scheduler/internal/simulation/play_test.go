@@ -135,7 +135,7 @@ func (p *play) populate(random *rand.Rand) {
 		if p.secondScheduler && i%2 == 0 {
 			w.scheduler, w.graceSeconds = secondScheduler, 30 // or DefaultPreemption evicts them every second
 		}
-		if p.spareLastReplicas {
+		if p.services {
 			w.kind = "ReplicaSet"
 		}
 		if p.atomicVictims && i%3 == 0 { // these get no PDB

@@ -16,8 +16,8 @@ import (
 
 const (
 	stockArgs = "stock"
-	plainArgs = "{spareLastReplicas: true, budgets: Respected}"
-	waitArgs  = "{spareLastReplicas: true, budgets: Respected, waitForTerminating: 1m}"
+	plainArgs = "{budgets: Respected}"
+	waitArgs  = "{budgets: Respected, waitForTerminating: 1m}"
 	never     = 9999.0
 )
 

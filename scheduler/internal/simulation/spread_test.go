@@ -15,7 +15,7 @@ import (
 )
 
 // pageArgs are those of the profile on the plugin's page.
-const pageArgs = "{spareLastReplicas: true, budgets: Respected, waitForTerminating: 1m, countNominees: true}"
+const pageArgs = "{budgets: Respected, waitForTerminating: 1m}"
 
 // spread has the pools of fill serve as a workload's zones.
 func spread(w *workload) {
@@ -69,10 +69,10 @@ func (s scene) wantAtMost(t *testing.T, args string, limit tally) {
 
 func TestASpreadServiceEvictsOnceForEachReplica(t *testing.T) {
 	for _, other := range []string{
-		"", "crossCheck: Full", "victims: Best, sparePinned: true",
-		"budgets: Exact, evictInTurn: 2m", "minRunTime: 10m", "spareLastReplicas: true, waitForTerminating: 1m",
+		"", "crossCheck: Full", "sparePinned: true",
+		"budgets: Exact, evictInTurn: 2m", "minRunTime: 10m", "waitForTerminating: 1m",
 	} {
-		growth(12, 12, asItIs).wantAtMost(t, "{countNominees: true, "+other+"}", tally{victims: 12, longestWait: 35})
+		growth(12, 12, asItIs).wantAtMost(t, "{"+other+"}", tally{victims: 12, longestWait: 35})
 	}
 	growth(12, 12, func(p *play) { p.lag = 2 * time.Second }).wantAtMost(t, pageArgs, tally{victims: 12, longestWait: 50})
 	growth(12, 12, func(p *play) { p.in(32, func() { p.restart() }) }).wantAtMost(t, pageArgs, tally{victims: 12, longestWait: 50})
@@ -81,7 +81,7 @@ func TestASpreadServiceEvictsOnceForEachReplica(t *testing.T) {
 // A sample is not seeded, and may send two siblings to one node. One of them may then have to evict again, as the manual says.
 func TestASpreadServiceWithSamples(t *testing.T) {
 	for _, nodes := range []string{"All", "Sample"} {
-		growth(12, 12, asItIs).wantAtMost(t, "{countNominees: true, minCandidateNodesAbsolute: 1, nodes: "+nodes+"}", tally{victims: 20, longestWait: 100})
+		growth(12, 12, asItIs).wantAtMost(t, "{minCandidateNodesAbsolute: 1, nodes: "+nodes+"}", tally{victims: 20, longestWait: 100})
 	}
 	var stock tally
 	growth(330, 24, asItIs).play(t, stockArgs, func(p *play) { p.addTo(&stock) })

@@ -30,7 +30,7 @@ func TestGroupUnderAPolicy(t *testing.T) {
 	for i := range nodes {
 		c.node(fmt.Sprint("node-", i), fmt.Sprint(perNode))
 	}
-	c.startSchedulerWith(strings.NewReplacer("budgets: AsUpstream", "budgets: Respected", "# minRunTime", "minRunTime"), "--feature-gates=GenericWorkload=true")
+	c.startSchedulerWith(strings.NewReplacer("# budgets", "budgets", "# minRunTime", "minRunTime"), "--feature-gates=GenericWorkload=true")
 	c.pod("first", "", "low", "other", "0", time.Time{})
 	c.awaitPods("first", 1, bound)
 
@@ -103,7 +103,7 @@ func TestResumedGroupSparesAMoreImportantPod(t *testing.T) {
 		c.pod(fmt.Sprint("batch-a", i), node, "low", "batch", "1", old)
 		c.pod(fmt.Sprint("batch-b", i), node, "low", "batch", "1", old)
 	}
-	c.startSchedulerWith(strings.NewReplacer("budgets: AsUpstream", "budgets: Respected"), "--feature-gates=GenericWorkload=true")
+	c.startSchedulerWith(strings.NewReplacer("# budgets", "budgets"), "--feature-gates=GenericWorkload=true")
 	c.gang("gang", "urgent", 2, "3")
 	terminating := func(p *v1.Pod) bool { return p.DeletionTimestamp != nil }
 	c.awaitPods("batch", 4, terminating)

@@ -26,7 +26,6 @@ func TestOnlyASchedulerThatTrustsThePDBStatusRaces(t *testing.T) {
 	runCases(t, []commandCase{
 		{"the plugin", burst, "", with(""), 0, kept},
 		{"a sample", burst, "", with("nodes: Sample"), 0, kept},
-		{"another policy", burst, "", with("victims: Best"), 0, kept},
 		{"kube-scheduler", burst, "", "simulate -o wide", 0, broken},
 		{"shadow mode", burst, "", with("shadow: true, budgets: Respected"), 0, broken},
 		{"a pending pod group", cluster + group + podDoc("q", "Job", "", 50, 2, member), "", with(""), 0, broken},
@@ -37,12 +36,13 @@ func TestOnlyASchedulerThatTrustsThePDBStatusRaces(t *testing.T) {
 }
 
 // kube-scheduler charges the PDB for db-1, which it then reprieves, and so counts a violation for db-2. An exact
-// count finds none. The plugin's default counts as kube-scheduler does, in a simulation too.
-func TestSimulationOfThePluginCountsViolationsAsUpstream(t *testing.T) {
+// count finds none. The plugin counts exactly, in a simulation too.
+func TestSimulationOfThePluginCountsViolationsExactly(t *testing.T) {
 	cluster := emptyNodes + pdbDoc("db", "maxUnavailable: 1", 1) + podDoc("p", "Job", "", 100, 3, "") +
 		startedOn(2, "db-1", "a1", 1) + startedOn(3, "db-2", "a1", 3) + startedOn(1, "old-1", "b1", 4)
 	runCases(t, []commandCase{
-		{"as upstream", cluster, "", "simulate" + withPluginArgs(t, ""), 0, "^pod/old-1\nW"},
-		{"exact", cluster, "", "simulate" + withPluginArgs(t, "budgets: Exact"), 0, "^pod/db-2\nW"},
+		{"shadow mode", cluster, "", "simulate" + withPluginArgs(t, "shadow: true"), 0, "^pod/old-1\nW"},
+		{"by default", cluster, "", "simulate" + withPluginArgs(t, ""), 0, "^pod/db-2\nW"},
+		{"a saved configuration", cluster, "", "simulate" + withPluginArgs(t, "budgets: AsUpstream, victims: Reprieve"), 0, "^pod/db-2\nW"},
 	})
 }

@@ -14,7 +14,7 @@ func TestSimulatedPodsAreAsUniqueAsRealOnes(t *testing.T) {
 		return doc("jobset.x-k8s.io/v1alpha2 JobSet", "w", "spec: {replicatedJobs: [{name: a, template: {spec: {parallelism: 2, template: "+template(annotation)+"}}}]}")
 	}
 	replicated := func(kind string) string { return doc(kind, "w", "spec: {replicas: 2, template: "+template("")+"}") }
-	question := "simulate" + withPluginArgs(t, "spareLastReplicas: true")
+	question := "simulate" + withPluginArgs(t, "")
 	runCases(t, []commandCase{
 		{"JobSet", cluster, jobSet("") + later, question, 0, "^pod/w-"},
 		{"annotated JobSet", cluster, jobSet("karpenter.sh/do-not-disrupt: 4h") + later, question, 0, "^pod/search-"},

@@ -22,10 +22,8 @@ func TestSimulationRemembersVictimsIfThePluginDoes(t *testing.T) {
 	runCases(t, []commandCase{
 		{"the plugin", burst, "", with(""), 0, spread},
 		{"no UIDs", regexp.MustCompile(`uid: [\w-]+, `).ReplaceAllString(burst, ""), "", with(""), 0, spread},
-		{"spareLastReplicas", burst, "", with("spareLastReplicas: true"), 0, spread},
-		{"a sample with spareLastReplicas", burst, "", with("nodes: Sample, spareLastReplicas: true"), 0, spread},
-		{"a sample", burst, "", with("nodes: Sample"), 0, down},
-		{"shadow mode", burst, "", with("shadow: true, spareLastReplicas: true"), 0, down},
+		{"a sample", burst, "", with("nodes: Sample"), 0, spread},
+		{"shadow mode", burst, "", with("shadow: true"), 0, down},
 		{"kube-scheduler", burst, "", "simulate", 0, down},
 	})
 }

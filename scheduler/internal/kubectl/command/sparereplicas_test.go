@@ -3,8 +3,10 @@ package command
 import "testing"
 
 // checkout has one pod, which is on the first of equally good nodes. search has three.
-func TestSpareLastReplicasIsReadFromTheConfiguration(t *testing.T) {
-	off, on := withPluginArgs(t, ""), withPluginArgs(t, "spareLastReplicas: true")
+func TestThePluginSparesLastReplicas(t *testing.T) {
+	on := withPluginArgs(t, "")
+	bare := " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"+
+		"profiles: [{plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}}]")
 	text := on + " -o wide"
 	urgent := func(name string, cpu int) string { return podDoc(name, "Job", "", 100, cpu, "") }
 	checkout := nodeDoc("a1") + podDoc("checkout-1", "Deployment", "a1", 1, 4, "")
@@ -21,13 +23,15 @@ func TestSpareLastReplicasIsReadFromTheConfiguration(t *testing.T) {
 		podDoc("p", "Job", "", 100, 4, "schedulingGroup: {podGroupName: g}")
 	const spared = "chosen for sparing the last replica of [^\n]*checkout"
 	runCases(t, []commandCase{
-		{"by default", one, "", "explain p" + off, 0, "^pod/checkout-1\n"},
-		{"one pod", one, "", "explain p" + on, 0, "^pod/search-b1\n.*the profile sets spareLastReplicas"},
-		{"other policies too", one, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true, sparePinned: true, victims: Best, budgets: Respected"), 0, "^pod/search-b1\n"},
-		{"shadow", one, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true, shadow: true"), 0, "^pod/checkout-1\n"},
+		{"kube-scheduler", one, "", "explain p -o name", 0, "^pod/checkout-1\n"},
+		{"no pluginConfig", one, "", "explain p -o name" + bare, 0, "^pod/search-b1\n"},
+		{"a saved configuration", one, "", "explain p" + withPluginArgs(t, "spareLastReplicas: false"), 0, "^pod/search-b1\n"},
+		{"one pod", one, "", "explain p" + on, 0, "^pod/search-b1\n.*the profile preempts with this project's plugin"},
+		{"other policies too", one, "", "explain p" + withPluginArgs(t, "sparePinned: true, budgets: Respected"), 0, "^pod/search-b1\n"},
+		{"shadow", one, "", "explain p" + withPluginArgs(t, "shadow: true"), 0, "^pod/checkout-1\n"},
 		{"a gang", gang, "", "explain p" + on, 0, "^pod/checkout-1\n"},
 		{"no spare replica", checkout + urgent("p", 4), "", "explain p" + on, 0, "^pod/checkout-1\n"},
-		{"the explanation", one, "", "explain p" + text, 0, spared + `.*spareLastReplicas prefers other victims\) +a1\n`},
+		{"the explanation", one, "", "explain p" + text, 0, spared + `.*the plugin prefers other victims\) +a1\n`},
 		{"a node that is infeasible anyway", one + hopeless, "", "explain p" + text, 0, "even without the pods of lower priority +e1\n"},
 		{"one candidate", oneNode, "", "explain p" + text, 0, "api-2.*" + spared},
 		{"the page", one, "", "explain p" + on + " -o html", 0, spared},
@@ -46,15 +50,15 @@ func TestSpareLastReplicasIsReadFromTheConfiguration(t *testing.T) {
 func TestOnlyJSONCallsSpareLastReplicasAProtection(t *testing.T) {
 	cluster := nodeDoc("a1") + podDoc("checkout-1", "Deployment", "a1", 1, 3, "") + podDoc("db-1", "Deployment", "a1", 2, 1, "") +
 		filledBy("search", "Deployment", "b1") + filledBy("search", "Deployment", "c1") + podDoc("p", "Job", "", 100, 3, "")
-	alone := "explain p" + withPluginArgs(t, "spareLastReplicas: true")
-	both := "explain p" + withPluginArgs(t, "spareLastReplicas: true, neverEvict: {matchLabels: {app: db}}")
+	alone := "explain p" + withPluginArgs(t, "")
+	both := "explain p" + withPluginArgs(t, "neverEvict: {matchLabels: {app: db}}")
 	runCases(t, []commandCase{
 		{"JSON", cluster, "", alone + " -o json", 0, `pods are protected by spareLastReplicas"`},
 		{"JSON with a protection", cluster, "", both + " -o json", 0, `pods are protected by neverEvict app=db and spareLastReplicas"`},
-		{"text with a protection", cluster, "", both + " -o wide", 0, `protected by neverEvict app=db; spareLastReplicas prefers other victims\) +a1\n`},
+		{"text with a protection", cluster, "", both + " -o wide", 0, `protected by neverEvict app=db; the plugin prefers other victims\) +a1\n`},
 	})
 	for _, format := range []string{" -o wide", " -o wide --steps", " -o html"} {
-		runCases(t, []commandCase{{format, cluster, "", alone + format, 0, `spareLastReplicas\s+prefers\s+other\s+victims`}})
+		runCases(t, []commandCase{{format, cluster, "", alone + format, 0, `plugin\s+prefers\s+other\s+victims`}})
 		runSilentCases(t, []commandCase{{format, cluster, "", alone + format, 0, `protected\s+by`}})
 	}
 }
@@ -64,7 +68,7 @@ func TestSparingALastReplicaCanEvictAUniquePod(t *testing.T) {
 	cluster := filledBy("checkout", "Deployment", "a1") + filledBy("ray", "RayCluster", "b1") +
 		nodeDoc("c1") + readyDoc(podDoc("ray-worker", "RayCluster", "c1", 500, 4, "")) + podDoc("p", "Job", "", 100, 4, "")
 	runCases(t, []commandCase{
-		{"by default", cluster, "", "explain p" + withPluginArgs(t, ""), 0, "^pod/checkout-a1\n"},
-		{"with the argument", cluster, "", "explain p" + withPluginArgs(t, "spareLastReplicas: true"), 0, "^pod/ray-b1\n"},
+		{"kube-scheduler", cluster, "", "explain p -o name", 0, "^pod/checkout-a1\n"},
+		{"the plugin", cluster, "", "explain p" + withPluginArgs(t, ""), 0, "^pod/ray-b1\n"},
 	})
 }

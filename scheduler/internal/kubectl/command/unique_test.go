@@ -25,7 +25,7 @@ func filledBy(workload, kind, node string) string {
 // The first of the equally good nodes has a pod of web. The last two have the replicas of search.
 func TestUniqueAndUnreadyPodsAreReadFromTheInput(t *testing.T) {
 	const keep = `annotations: {karpenter.sh/do-not-disrupt: "true"}`
-	on := withPluginArgs(t, "spareLastReplicas: true")
+	on := withPluginArgs(t, "")
 	first := filledBy("web", "Deployment", "a1")
 	second := readyDoc(podDoc("web-b1", "Deployment", "b1", 500, 4, "")) + nodeDoc("b1")
 	rest := filledBy("search", "Deployment", "c1") + filledBy("search", "Deployment", "d1") + podDoc("p", "Job", "", 100, 4, "")
@@ -71,7 +71,7 @@ func TestPodWithoutAReadyCondition(t *testing.T) {
 	} {
 		cluster := web("a1", 1, c.first) + web("b1", 500, c.second) + rest
 		for _, question := range []string{"explain p", "simulate"} {
-			runCases(t, []commandCase{{c.name, cluster, "", question + withPluginArgs(t, "spareLastReplicas: true"), 0, "^pod/" + c.victim + "\n"}})
+			runCases(t, []commandCase{{c.name, cluster, "", question + withPluginArgs(t, ""), 0, "^pod/" + c.victim + "\n"}})
 		}
 	}
 }

@@ -34,7 +34,7 @@ func TestWaitForTerminating(t *testing.T) {
 		{"text", cluster, "", "explain web-2" + waiting, 0, verdict},
 		{"HTML", cluster, "", "explain web-2 -o html" + waiting, 0, verdict + ".*it fits beside the pods that stay.*web-1, priority 100, cpu 4, terminating"},
 		{"JSON", cluster, "", "explain web-2 -o jsonpath={.state},{.node},{.victims},{.waitsFor[*].name}" + waiting, 0, `^fits-once-gone,a1,\[\],web-1`},
-		{"other arguments", cluster, "", "explain web-2 --victims best" + profile("waitForTerminating: 1m, spareLastReplicas: true, sparePinned: true"), 0, verdict},
+		{"other arguments", cluster, "", "explain web-2 --victims best" + profile("waitForTerminating: 1m, sparePinned: true"), 0, verdict},
 		{"beside a stuck pod that is no victim", cluster + stuck, "", "explain web-2" + waiting, 0, verdict},
 		{"what if", cluster, "", "explain web-2 --what-if cpu=9" + waiting, 1, inShort},
 		{"lowest priority", cluster, "", "explain web-2 --min-priority" + waiting, 0, "2: " + inShort},
@@ -76,10 +76,10 @@ func TestCountNominees(t *testing.T) {
 		"labelSelector: {matchLabels: {app: web}}}]}},"
 	refused := nodesAtNoon + replica("web-1", "a1") + cheapest + withStatus(replica("web-2", ""), "nominatedNodeName: b1") +
 		podDoc("web-3", "Deployment", "", 100, 2, apart)
-	counting := pluginProfile(t, "countNominees: true")
+	counting := pluginProfile(t, "")
 	const verdict = "It fits on node a1 once nominated pods such as default/web-2 have started. It waits, and evicts nobody."
 	runCases(t, []commandCase{
-		{"text", nominated, "", "explain web-3" + counting, 0, verdict + ".*sets countNominees"},
+		{"text", nominated, "", "explain web-3" + counting, 0, verdict},
 		{"HTML", nominated, "", "explain web-3 -o html" + counting, 0, verdict},
 		{"JSON", nominated, "", "explain web-3 -o jsonpath={.state},{.node},{.victims}" + counting, 0, `^fits-once-gone,a1,\[\]`},
 		{"what if", nominated, "", "explain web-3 --what-if cpu=9" + counting, 1, "it waits for terminating or nominated pods"},
@@ -87,7 +87,7 @@ func TestCountNominees(t *testing.T) {
 		{"capacity", nominated, replica("web-4", ""), "capacity -o jsonpath={.withPreemption}" + counting, 0, "^[1-9]"},
 		{"the cause of a refusal", refused, "", "explain web-3" + counting, 1, "Cause:.*nominated pods such as default/web-2 count"},
 		{"simulate", before, "", "simulate" + counting, 0, "2 pods started, 1 evicted"},
-		{"without the argument", before, "", "simulate" + pluginProfile(t, ""), 0, "2 pods started, 2 evicted"},
+		{"shadow mode", before, "", "simulate" + pluginProfile(t, "shadow: true"), 0, "2 pods started, 2 evicted"},
 	})
 }
 
@@ -111,7 +111,7 @@ func TestAWaitingSiblingNamesTheOneThatStartsFirst(t *testing.T) {
 		nominee("web-a", "a1") + nominee("web-b", "b1") + nominee("web-c", "c1") + marked(podDoc("log-1", "Job", "b1", 1, 0, ""), inTwenty) +
 		podDoc("db-0", "StatefulSet", "c1", 200, 3, "")
 	clearing := cleared + marked(podDoc("batch-1", "Job", "c1", 1, 1, ""), inTwenty)
-	counting := pluginProfile(t, "countNominees: true")
+	counting := pluginProfile(t, "")
 	const verdict = "once nominated pods such as default/web-c have started"
 	runCases(t, []commandCase{
 		{"the first", clearing, "", "explain web-a" + counting, 0, verdict},

@@ -247,8 +247,8 @@ func protection(s *situation.Situation, e *explanation.EvictionRisk, pod *preemp
 	case len(e.Budgets) == 0:
 		say("no PDB matches it")
 	}
-	if s.SparesLastReplicas() {
-		say("whatever its rank, spareLastReplicas may evict a spare replica in the place of a workload's last one")
+	if s.PluginChooses() {
+		say("whatever its rank, the plugin may evict a spare replica in the place of a workload's last one")
 	}
 	if unit.Group != "" {
 		say("it goes only together with the %d pods of its group %s", len(unit.Pods), unit.Group)

@@ -9,7 +9,7 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// This file explains the decisions that the plugin's argument spareLastReplicas has changed.
+// This file explains the decisions in which the plugin spares a last replica.
 
 func withoutSparing(e preemption.Evaluator) *preemption.Evaluator {
 	e.SpareLastReplicas, e.Contrast = false, false

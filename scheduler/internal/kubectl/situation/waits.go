@@ -35,7 +35,7 @@ func (s *Situation) waitFor(preemptor *preemption.Pod, now time.Time) func(*pree
 // lineUpNominees puts the nominees of each node in order of age, as the plugin does if its pods may wait. The input lists
 // them by name, and does not tell when they were nominated.
 func (s *Situation) lineUpNominees() (err error) {
-	if s.Config.policy.WaitForTerminating <= 0 && !s.Config.policy.CountNominees {
+	if s.Config.policy.WaitForTerminating <= 0 && !s.Config.ownRules {
 		return nil
 	}
 	for _, n := range s.Cluster.Nodes() {
