@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"slices"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -12,38 +11,11 @@ import (
 	"example.com/preemption/kube"
 )
 
-// restartAllFeature is what a node declares if its kubelet can restart all containers of a pod.
-const restartAllFeature = "RestartAllContainersOnContainerExits"
-
-// restartsAll reports whether the pod has a restart rule that needs restartAllFeature.
-func restartsAll(p *preemption.Pod) bool {
-	spec := &kube.PodOf(p).Spec
-	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		for _, rule := range c.RestartPolicyRules {
-			if rule.Action == v1.ContainerRestartRuleActionRestartAllContainers {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// checkRestartAll rejects a node that lacks the feature. The status is Unresolvable, because no eviction helps.
-func checkRestartAll(isNeeded bool, n *preemption.Node) preemption.Status {
-	if isNeeded && !slices.Contains(kube.NodeOf(n).Status.DeclaredFeatures, restartAllFeature) {
-		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"the node does not declare " + restartAllFeature}}
-	}
-	return preemption.Status{}
-}
-
 // Suppose that a cluster is being upgraded, and only the kubelet of the node "new" can restart all
-// containers of a pod. The pod train needs that feature. The built-in filters do not check it, so
-// they evict on the node "old", which cannot run train. A custom filter prevents that.
-//
-// This filter checks one feature. Add a similar one for each other feature that your pods need.
+// containers of a pod. The pod train needs that feature, so it does not evict the cheaper pod on "old".
 func ExampleFilters_declaredFeatures() {
 	oldNode, newNode := nodeWith("old", "cpu", "4", "pods", "110"), nodeWith("new", "cpu", "4", "pods", "110")
-	newNode.Status.DeclaredFeatures = []string{restartAllFeature}
+	newNode.Status.DeclaredFeatures = []string{"RestartAllContainersOnContainerExits"}
 	train := podOn("", "train", 100, "cpu", "4")
 	train.Spec.Containers[0].RestartPolicyRules = []v1.ContainerRestartRule{{Action: v1.ContainerRestartRuleActionRestartAllContainers}}
 	objects := kube.Objects{
@@ -58,21 +30,15 @@ func ExampleFilters_declaredFeatures() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	decide := func(name string, filters []preemption.Filter) string {
-		evaluator := preemption.Evaluator{Filters: filters}
+	evaluator := preemption.Evaluator{Filters: kube.Filters()}
+	for _, name := range []string{"train", "web"} {
 		result, err := evaluator.Preempt(context.Background(), cluster, cluster.Pod("default", name))
 		if err != nil {
 			log.Fatal(err)
 		}
-		return fmt.Sprintf("%s evicts %v on %v", name, result.Delete, result.Node)
+		fmt.Println(name, "evicts", result.Delete, "on", result.Node)
 	}
-
-	withFeatures := append(kube.Filters(), preemption.NodeFilterBy("DeclaredFeatures", restartsAll, checkRestartAll))
-	fmt.Println("without the filter:", decide("train", kube.Filters()))
-	fmt.Println("with the filter:", decide("train", withFeatures))
-	fmt.Println("with the filter:", decide("web", withFeatures)) // it needs no feature
 	// Output:
-	// without the filter: train evicts [default/batch] on old
-	// with the filter: train evicts [default/cache] on new
-	// with the filter: web evicts [default/batch] on old
+	// train evicts [default/cache] on new
+	// web evicts [default/batch] on old
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 
 	"example.com/preemption"
+	"example.com/preemption/kube/stable"
 	"example.com/preemption/kube/stable/client"
 )
 
@@ -23,7 +24,7 @@ func Example_pass() {
 		log.Fatal(err)
 	}
 	tracker.KeepBudgets()
-	evaluator := preemption.Evaluator{Budgets: preemption.BudgetsRespected, SpareLastReplicas: true}
+	evaluator := preemption.Evaluator{Filters: stable.Filters(), Budgets: preemption.BudgetsRespected}
 
 	for _, listed := range tracker.Pending("default-scheduler") {
 		tracker.Do(func(c *preemption.Cluster) {

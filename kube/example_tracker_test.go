@@ -27,9 +27,6 @@ func ExampleTracker() {
 	evaluator := preemption.Evaluator{Filters: kube.Filters()}
 	tracker.Do(func(c *preemption.Cluster) {
 		pod := c.Pod("default", "urgent")
-		if fields := kube.Unjudged(kube.PodOf(pod)); len(fields) > 0 {
-			fmt.Println("nobody has looked at", fields)
-		}
 		result, err := evaluator.Preempt(ctx, c, pod)
 		if err != nil {
 			panic(err)

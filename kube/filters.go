@@ -10,8 +10,10 @@ import (
 	"example.com/preemption/kube/stable"
 )
 
-// Filters returns [preemption.DefaultFilters], which cover all that [Pod] converts.
-func Filters() []preemption.Filter { return preemption.DefaultFilters() }
+// Filters returns the filters for converted pods, with which nobody is evicted on a node that cannot run the pod. They
+// are [stable.Filters], which refuse a pod with [Unjudged] fields, and a check of the features that a node declares.
+// If you have filters of your own for volumes or devices, add them to [preemption.DefaultFilters] instead.
+func Filters() []preemption.Filter { return append(stable.Filters(), declaredFeatures) }
 
 // NodeAffinity returns the filter that refuses nodes which do not match the
 // pod's node selector and required node affinity. It reads both from the
@@ -68,11 +70,5 @@ func (matches affinityRun) Fits() (preemption.Status, error) {
 	}, nil
 }
 
-// Unjudged lists the fields of a pod that restrict its placement in ways that
-// [Filters] overlook.
-//
-// It leaves out the fields that need a feature which a node has to declare, such as a restart rule
-// with the action RestartAllContainers. kube-scheduler checks those from 1.36, but [Filters] do
-// not, so they can evict on a node that cannot run the pod. If your nodes declare different
-// features, add a custom filter, as the example of [Filters] does.
+// Unjudged lists the fields of a pod for which [Filters] refuse it, because they cannot tell where it may run.
 func Unjudged(p *v1.Pod) []string { return stable.Unjudged(p) }

@@ -2,6 +2,8 @@ package kube_test
 
 import (
 	"context"
+	"errors"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -9,6 +11,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/kube/stable"
 )
 
 // A node that does not match is out of the question, whatever is evicted there.
@@ -154,5 +157,53 @@ func TestUnjudged(t *testing.T) {
 	p.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}}
 	if got := kube.Unjudged(p); len(got) > 0 {
 		t.Errorf("Unjudged = %v, want nothing", got)
+	}
+}
+
+// The filters know no volumes or devices, so an eviction for these pods might be in vain.
+func TestFiltersRefuseWhatTheyCannotJudge(t *testing.T) {
+	volume := func(source v1.VolumeSource) func(*v1.PodSpec) {
+		return func(s *v1.PodSpec) { s.Volumes = []v1.Volume{{VolumeSource: source}} }
+	}
+	for name, c := range map[string]struct {
+		change func(*v1.PodSpec)
+		reason string
+	}{
+		"a claim":      {volume(v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}), "spec.volumes (use another scheduler or add"},
+		"a device":     {func(s *v1.PodSpec) { s.ResourceClaims = []v1.PodResourceClaim{{Name: "gpu"}} }, "spec.resourceClaims (use another"},
+		"a gate":       {func(s *v1.PodSpec) { s.SchedulingGates = []v1.PodSchedulingGate{{Name: "wait"}} }, "spec.schedulingGates (remove"},
+		"an empty dir": {volume(v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}), ""},
+	} {
+		for from, filters := range map[string][]preemption.Filter{"kube": kube.Filters(), "stable": stable.Filters()} {
+			t.Run(name+"/"+from, func(t *testing.T) {
+				victim, pending := podOn("a", "batch", 0, "cpu", "4"), podOn("", "db", 100, "cpu", "4")
+				c.change(&victim.Spec) // only the preemptor's fields count
+				c.change(&pending.Spec)
+				objects := kube.Objects{Nodes: []*v1.Node{nodeWith("a", "cpu", "4", "pods", "9")}, Pods: []*v1.Pod{victim, pending}}
+				state, err := objects.State(preemption.Release137)
+				if err != nil {
+					t.Fatal(err)
+				}
+				cluster, err := preemption.NewCluster(state)
+				if err != nil {
+					t.Fatal(err)
+				}
+				e, pod := preemption.Evaluator{Filters: filters}, cluster.Pod("default", "db")
+				r, podErr := e.Preempt(t.Context(), cluster, pod)
+				x, examineErr := e.Examine(t.Context(), cluster, pod)
+				gang, gangErr := e.PreemptGroup(t.Context(), cluster, &preemption.Gang{Name: "g", Priority: 100, Members: []*preemption.Pod{pod}}, nil)
+				if err := errors.Join(podErr, examineErr, gangErr); err != nil {
+					t.Fatal(err)
+				}
+				if refused := c.reason != ""; (len(r.Delete) == 0) != refused || (len(gang.Delete) == 0) != refused {
+					t.Errorf("the pod evicts %v, and a gang %v", r.Delete, gang.Delete)
+				}
+				for _, message := range []string{x.Message(), gang.Message()} {
+					if !strings.Contains(message, c.reason) {
+						t.Errorf("the message %q lacks %q", message, c.reason)
+					}
+				}
+			})
+		}
 	}
 }

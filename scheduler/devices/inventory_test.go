@@ -25,7 +25,7 @@ func planGang(t testing.TB, objects kube.Objects, x *inventory, members int, wit
 	}
 	cluster, clusterErr := preemption.NewCluster(state)
 	return func() int {
-		e := preemption.Evaluator{Filters: append(kube.Filters(), devicesFilter(t.Context(), x))}
+		e := preemption.Evaluator{Filters: append(preemption.DefaultFilters(), devicesFilter(t.Context(), x))}
 		result, planErr := e.PreemptGroup(t.Context(), cluster, &preemption.Gang{Priority: 1000, Members: state.Pods[:members]}, &preemption.BestPlacement{})
 		if err := errors.Join(err, clusterErr, planErr); err != nil {
 			t.Fatal(err)

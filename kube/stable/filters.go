@@ -1,0 +1,59 @@
+package stable
+
+import (
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+
+	"example.com/preemption"
+)
+
+// Filters returns the filters for converted pods: [preemption.DefaultFilters], and one that refuses a pod with
+// [Unjudged] fields on every node. Nobody is then evicted on a node that cannot mount the pod's volume, for example.
+// If you have filters of your own for those fields, add them to DefaultFilters instead.
+//
+// A node's declared features need k8s.io 0.37, so only the Filters of package kube check those.
+func Filters() []preemption.Filter { return append(preemption.DefaultFilters(), unjudgedFilter) }
+
+// Unjudged lists the fields of a pod that restrict its placement in ways that [preemption.DefaultFilters] overlook.
+// It leaves out the fields that need a feature which a node has to declare.
+func Unjudged(p *v1.Pod) []string {
+	var fields []string
+	note := func(overlooked bool, path string) {
+		if overlooked {
+			fields = append(fields, path)
+		}
+	}
+	note(slices.ContainsFunc(p.Spec.Volumes, func(v v1.Volume) bool {
+		return v.PersistentVolumeClaim != nil || v.Ephemeral != nil
+	}), "spec.volumes")
+	note(len(p.Spec.ResourceClaims) > 0, "spec.resourceClaims")
+	note(len(p.Spec.SchedulingGates) > 0, schedulingGates)
+	return fields
+}
+
+const schedulingGates = "spec.schedulingGates"
+
+var unjudgedFilter = preemption.NodeFilterBy("Unjudged", whyUnjudged, func(reason string, _ *preemption.Node) preemption.Status {
+	if reason == "" {
+		return preemption.Status{}
+	}
+	return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{reason}}
+})
+
+// whyUnjudged returns "" for a pod that the built-in filters can judge.
+func whyUnjudged(p *preemption.Pod) string {
+	var fields []string
+	if object := PodOf(p); object != nil {
+		fields = Unjudged(object)
+	}
+	switch {
+	case len(fields) == 0:
+		return ""
+	case slices.Contains(fields, schedulingGates):
+		return "node(s) were not tried because the pod has " + schedulingGates + " (remove the gates)"
+	}
+	return "node(s) could not be checked for the pod's " + strings.Join(fields, " and ") +
+		" (use another scheduler or add your own filter to preemption.DefaultFilters)"
+}
