@@ -50,8 +50,10 @@ func TestNarrowLeavesTheNodesWorthEvaluating(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			pod := newPod("urgent", 10)
 			pod.Spec.NodeName = tc.boundTo
+			search := searchWith(map[string]*fwk.Status{"b": tc.onB})
+			search.Sample = func(nodes int32) (int32, int32) { return 0, nodes } // without the random offset
 			narrowed := postfilter.Narrow(t.Context(), handle{[]postfilter.Extender{tc.extender}}, state{requested: 1}, pod,
-				cmp.Or(tc.statuses, byResources), searchWith(map[string]*fwk.Status{"b": tc.onB}))
+				cmp.Or(tc.statuses, byResources), search)
 			if got, err := narrowed.NodesForStatusCode(nodes, fwk.Unschedulable); fmt.Sprint(got) != tc.want || err != nil {
 				t.Errorf("the nodes are %v with error %v, want %s", got, err, tc.want)
 			}

@@ -1,11 +1,14 @@
 package postfilter
 
 import (
+	"math/rand/v2"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
 	policy "k8s.io/api/policy/v1"
 	fwk "k8s.io/kube-scheduler/framework"
+
+	"example.com/preemption"
 )
 
 // A sample divides the nodes by what is known of them before any dry run.
@@ -64,10 +67,17 @@ func probesFor(pod *v1.Pod) int {
 
 // fromOffset returns the nodes in the order of the sample, and the number of its candidates.
 func (s Search) fromOffset(nodes []fwk.NodeInfo) ([]fwk.NodeInfo, int) {
-	if s.Sample == nil || len(nodes) == 0 {
-		return nodes, len(nodes)
+	if len(nodes) == 0 {
+		return nil, 0
+	}
+	if s.Sample == nil {
+		s.Sample = defaultSample
 	}
 	offset, count := s.Sample(int32(len(nodes)))
 	first := (int(offset)%len(nodes) + len(nodes)) % len(nodes)
 	return slices.Concat(nodes[first:], nodes[:first]), max(1, int(count))
+}
+
+func defaultSample(nodes int32) (offset, count int32) {
+	return rand.Int32N(nodes), int32(preemption.DefaultSampling(nil).Count(int(nodes)))
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -18,11 +19,13 @@ import (
 
 // These tests have more than 100 nodes, because kube-scheduler samples only then.
 
+func allNodes(nodes int32) (offset, count int32) { return 0, nodes }
+
 func inBothModes(t *testing.T, c cluster, test func(*testing.T, *cycle)) {
 	t.Run("the sample", func(t *testing.T) { test(t, newCycle(t, c)) })
 	t.Run("all nodes", func(t *testing.T) {
 		y := newCycle(t, c)
-		y.plugin.search.Sample = nil
+		y.plugin.search.Sample = allNodes
 		test(t, y)
 	})
 }
@@ -184,5 +187,41 @@ func TestVictimsAreAsGoodAsDefaultPreemptions(t *testing.T) {
 				t.Error("the victims are worse by more than a tenth")
 			}
 		})
+	}
+}
+
+// Three pods arrive together. The three cheapest victims are replicas whose PDB allows one eviction, and its status lags.
+func TestBurstWithoutASampleOverspendsNoMoreThanDefaultPreemption(t *testing.T) {
+	const bursts, replicas = 100, 3
+	c := onePodOnEach(500)
+	for _, p := range c.pods[:replicas] {
+		p.Labels["app"] = "guarded"
+	}
+	c.pdbs = []*policy.PodDisruptionBudget{newPDB("default", "guarded", 1)}
+	y := newCycle(t, c)
+	y.plugin.search.Sample = nil
+	overspent := func(pl fwk.PostFilterPlugin) (count int) {
+		for range bursts {
+			left, spent := slices.Clone(y.potential), 0
+			rand.Shuffle(len(left), func(i, j int) { left[i], left[j] = left[j], left[i] })
+			for range replicas {
+				if _, status := pl.PostFilter(y.ctx, y.state, y.preemptor, inOrder{y.statuses, left}); !status.IsSuccess() {
+					t.Fatal(status)
+				}
+				left = slices.DeleteFunc(left, func(n fwk.NodeInfo) bool { return n.Node().Name == y.decided.node })
+				if y.decided.victims[0].Labels["app"] == "guarded" {
+					spent++
+				}
+			}
+			if spent > 1 {
+				count++
+			}
+		}
+		return count
+	}
+	ours, theirs := overspent(y.plugin), overspent(y.sampling)
+	t.Logf("of %d bursts, %d overspend, and %d with DefaultPreemption", bursts, ours, theirs)
+	if ours > theirs+35 { // five standard deviations of the difference
+		t.Error("want no more than DefaultPreemption")
 	}
 }
