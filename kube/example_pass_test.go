@@ -23,7 +23,6 @@ func Example_pass() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	tracker.KeepBudgets()
 	evaluator := preemption.Evaluator{Filters: stable.Filters(), Budgets: preemption.BudgetsRespected}
 
 	for _, listed := range tracker.Pending("default-scheduler") {

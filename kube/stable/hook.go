@@ -50,7 +50,8 @@ func (t *Tracker) SetNewerFields(newer func(*v1.Pod) NewerFields) {
 }
 
 // ImitateKubeScheduler sets [preemption.ClusterState.AsKubeScheduler], for predictions and comparisons.
-// It builds the cluster again, so call it before the first decision.
+// Like kube-scheduler, the tracker then takes each PDB's status as it is, so a burst can spend one
+// allowance several times. It builds the cluster again, so call it before the first decision.
 func (t *Tracker) ImitateKubeScheduler() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -60,7 +61,13 @@ func (t *Tracker) ImitateKubeScheduler() error {
 	if err != nil {
 		return err
 	}
-	t.cluster = cluster
+	kept := t.budgets
+	t.cluster, t.budgets = cluster, nil
+	if kept != nil {
+		for _, k := range t.inOrder(maps.Keys(kept.applied)) {
+			t.sync(k)
+		}
+	}
 	return nil
 }
 

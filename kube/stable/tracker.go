@@ -25,9 +25,15 @@ import (
 //
 // The cluster is always what [Objects.State] makes of the objects as they are by
 // then, in the order in which they came, but for what [preemption.Cluster.Commit],
-// Nominate and [Tracker.Assume] have said of them since, and for faulty bound pods, which it keeps.
-// An object that is told of again unchanged,
-// as informers do when they resync, changes nothing.
+// Nominate and [Tracker.Assume] have said of them since, for faulty bound pods, which it keeps, and
+// for its PDBs. An object that is told of again unchanged, as informers do when they resync, changes nothing.
+//
+// A PDB's status lags behind evictions, so the PDBs in [Tracker.Do] say what they really allow. That is the
+// smaller of the status and the margin of ready pods that are not being evicted. A victim is being evicted
+// from its Commit until it is gone, whatever updates arrive, so call [Tracker.Forget] for one that you fail
+// to evict. After a restart the pods' conditions and deletion timestamps say the same. As for the Eviction
+// API, an outdated status allows nothing, and a Pending pod is free. This costs an index of pods by label,
+// and O(PDBs) in each Do.
 //
 // A pending pod that cannot be converted or added is left out. A bound one stays: it holds its
 // resources, and has the highest priority, no group and no cost, so that it is no victim.
@@ -49,7 +55,7 @@ type Tracker struct {
 	queueOf   func(*v1.Pod) string
 	hook      PodHook
 	groups    podGroups
-	budgets   *keptBudgets // nil without KeepBudgets
+	budgets   *keptBudgets // nil if it imitates kube-scheduler
 
 	// wrong is why an object that should be in the cluster is not.
 	wrong map[key]error
@@ -74,6 +80,7 @@ func NewTracker(release preemption.Release) (*Tracker, error) {
 		objects: map[key]metav1.Object{}, order: map[key]int{}, bound: map[string]map[key]bool{},
 		wrong: map[key]error{}, assumed: map[key]assumption{}, groups: newPodGroups(),
 	}
+	t.budgets = newKeptBudgets(t)
 	t.kinds = map[reflect.Type]func(key) error{
 		reflect.TypeFor[*v1.Node]():                      t.syncNode,
 		reflect.TypeFor[*v1.Pod]():                       t.syncPod,

@@ -56,7 +56,6 @@ func (b *burst) restart() {
 		b.t.Fatal(err)
 	}
 	b.tracker.OnAdd(b.pdb, true)
-	b.tracker.KeepBudgets()
 	for _, p := range b.pods {
 		b.tracker.OnAdd(p, true)
 		b.tracker.OnAdd(nodeWith(p.Spec.NodeName, "cpu", "4", "pods", "9"), true)
@@ -124,7 +123,7 @@ func TestCommittedVictimGetsItsTimes(t *testing.T) {
 }
 
 // However informers and the controller lag, and across restarts, a burst takes what the PDB allows.
-func TestKeepBudgets(t *testing.T) {
+func TestTrackerKeepsBudgets(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		nodes, allowed := 12+r.IntN(12), 1+r.IntN(10)
@@ -176,8 +175,6 @@ func TestKeptBudgetFollowsThePods(t *testing.T) {
 	}
 	victims := b.decide("api")
 	want("a pod is being evicted", 3)
-	b.tracker.KeepBudgets()
-	want("KeepBudgets is called again", 3)
 	b.tracker.Forget(victims...)
 	want("its eviction has failed", 4)
 	b.decide("api")
@@ -218,28 +215,54 @@ func BenchmarkLargePDB(b *testing.B) {
 	}
 }
 
-func TestAnEmptySelectorGetsAWarningOnlyWithoutKeepBudgets(t *testing.T) {
-	b := newBurst(t, 1, 0)
-	tracker, err := stable.NewTracker(preemption.Release137)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := tracker.ImitateKubeScheduler(); err != nil {
-		t.Fatal(err)
-	}
-	tracker.OnAdd(nodeWith("n0", "cpu", "4", "pods", "9"), true)
-	tracker.OnAdd(b.pods[0], true)
-	tracker.OnAdd(b.pdb, true)
-	wantWarnings := func(when string, want int) {
-		tracker.Do(func(c *preemption.Cluster) {
-			if got := c.Warnings(); len(got) != want {
-				t.Errorf("%s: the warnings are %v, want %d", when, got, want)
+// The PDB allows one eviction. After the first decision comes a status that does not show that eviction yet.
+func TestOnlyAnImitationOfKubeSchedulerTrustsALateStatus(t *testing.T) {
+	for imitates, want := range map[bool]int{false: 0, true: 1} {
+		b := newBurst(t, 2, 1)
+		if imitates {
+			if err := b.tracker.ImitateKubeScheduler(); err != nil {
+				t.Fatal(err)
 			}
-		})
+		}
+		if victims := b.decide("first"); len(victims) != 1 {
+			t.Fatalf("the first pod evicts %v", victims)
+		}
+		late := b.pdb.DeepCopy()
+		late.ResourceVersion = "late"
+		b.tracker.OnUpdate(b.pdb, late)
+		if victims := b.decide("second"); len(victims) != want {
+			t.Errorf("imitates is %t, and the second pod evicts %v, want %d pods", imitates, victims, want)
+		}
 	}
-	wantWarnings("without KeepBudgets", 1)
-	tracker.KeepBudgets()
-	wantWarnings("with KeepBudgets", 0)
-	tracker.OnUpdate(b.pdb, b.pdb.DeepCopy())
-	wantWarnings("after an update of the PDB", 0)
+}
+
+func TestALateImitationRestoresThePDBs(t *testing.T) {
+	b := newBurst(t, 2, 1)
+	b.change(0, func(p *v1.Pod) { p.Status.Conditions = nil })
+	b.deliver(0)
+	allowed := func() (n int32) {
+		b.tracker.Do(func(c *preemption.Cluster) { n = c.DisruptionBudgets()[0].Allowed })
+		return n
+	}
+	kept := allowed()
+	if err := b.tracker.ImitateKubeScheduler(); err != nil {
+		t.Fatal(err)
+	}
+	if kept != 0 || allowed() != 1 {
+		t.Errorf("the PDB allows %d and then %d, want none and then the one of its status", kept, allowed())
+	}
+}
+
+func TestAKeptBudgetCoversAPodWithoutLabelsAndGivesItNone(t *testing.T) {
+	b := newBurst(t, 1, 0)
+	b.change(0, func(p *v1.Pod) { p.Labels = nil })
+	b.deliver(0)
+	if victims := b.decide("urgent"); len(victims) > 0 {
+		t.Errorf("%v is evicted", victims)
+	}
+	b.tracker.Do(func(c *preemption.Cluster) {
+		if labels, warnings := c.Pod("default", "web-0").Labels, c.Warnings(); len(labels)+len(warnings) > 0 {
+			t.Errorf("the pod has the labels %v, and the warnings are %v", labels, warnings)
+		}
+	})
 }

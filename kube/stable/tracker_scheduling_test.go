@@ -86,13 +86,22 @@ func TestPendingAndAssume(t *testing.T) {
 	expect("replaced by a pod of equal priority that is newer", "[default/high default/low]")
 }
 
+// imitationOf returns a tracker that takes the PDBs' statuses as they are, so Forget has to refund what Commit has charged.
+func imitationOf(t *testing.T, objects ...metav1.Object) *stable.Tracker {
+	tracker := trackerOf(t, objects...)
+	if err := tracker.ImitateKubeScheduler(); err != nil {
+		t.Fatal(err)
+	}
+	return tracker
+}
+
 func TestForgetUndoesAnEviction(t *testing.T) {
 	budget := &policyv1.PodDisruptionBudget{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"},
 		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
 		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 2},
 	}
-	tracker := trackerOf(t, nodeWith("n", "cpu", "2", "pods", "9"), budget,
+	tracker := imitationOf(t, nodeWith("n", "cpu", "2", "pods", "9"), budget,
 		podOn("n", "a", 0, "cpu", "1"), podOn("n", "b", 0, "cpu", "1"), podOn("", "urgent", 9, "cpu", "2"))
 	preemptForUrgent(t, tracker)
 	tracker.Forget(&preemption.Pod{Namespace: "default", Name: "b", UID: "uid-b"})
@@ -113,7 +122,7 @@ func TestForgetUndoesAnEviction(t *testing.T) {
 
 func TestForgetRefundsManyPodsAtOnce(t *testing.T) {
 	const pods = 300
-	tracker := trackerOf(t, nodeWith("n", "cpu", "300", "pods", "999"), podOn("", "urgent", 9, "cpu", "300"), &policyv1.PodDisruptionBudget{
+	tracker := imitationOf(t, nodeWith("n", "cpu", "300", "pods", "999"), podOn("", "urgent", 9, "cpu", "300"), &policyv1.PodDisruptionBudget{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"},
 		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
 		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 10, DisruptedPods: map[string]metav1.Time{"drained": {}}},
@@ -190,7 +199,6 @@ func TestTheFirstOfEqualDefaultClassesHolds(t *testing.T) {
 func TestTrackerKeepsNothingOfDeletedObjects(t *testing.T) {
 	objects := []metav1.Object{labelled(podOn("", "p", 0), "gang", "job"), nodeWith("n"), budget("1", "")}
 	tracker := trackerOf(t, objects...)
-	tracker.KeepBudgets()
 	tracker.SetPodHook(readLabels)
 	tracker.Do(func(*preemption.Cluster) {})
 	if err := tracker.Assume(tracker.Pending(v1.DefaultSchedulerName)[0], "n"); err != nil {

@@ -7,7 +7,7 @@
 // a new process finds all it needs in the pods.
 //
 // The tracker of package stable and the scheduler plugin share it. Most programs need only
-// Tracker.KeepBudgets.
+// that tracker.
 package ledger
 
 import (
