@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
+
+	"example.com/preemption/scheduler/decide"
 )
 
 func spreadReplica(name string) *v1.Pod {
@@ -38,5 +40,23 @@ func TestTheEventOfAWaitForSiblings(t *testing.T) {
 func TestFiltersConfirmAnEvictionBesideNominees(t *testing.T) {
 	b := besideASibling(t, pod("batch", "n1", 0, 2000, 1))
 	b.wantEvicts(spreadReplica("second"), "n1", "batch")
+	b.wantAgreement()
+}
+
+// Each zone has a nominated sibling, and n1 has room for a further replica. A nomination there would keep its sibling from
+// starting, and an eviction on n3 would be needless.
+func TestAReplicaEvictsNobodyBesideFreeRoom(t *testing.T) {
+	s := setup{nodes: []*v1.Node{node("n1", 4000), node("n2", 2000), node("n3", 2000)}}
+	s.nodes[0].Labels["zone"], s.nodes[1].Labels["zone"], s.nodes[2].Labels["zone"] = "a", "b", "a"
+	s.pods = []*v1.Pod{preempted(pod("leaving", "n2", 1, 2000, 1)), pod("batch", "n3", 1, 2000, 1)}
+	b := newPolicyBench(t, s)
+	b.nominate(nominatedTo("n1", spreadReplica("first")), "n1")
+	b.nominate(nominatedTo("n2", spreadReplica("second")), "n2")
+	for range 2 {
+		b.schedule(spreadReplica("third"))
+		if deleted := b.deleted(); len(deleted) > 0 || b.last().Outcome != decide.Waits || b.result.NominatedNodeName != "" {
+			t.Errorf("it evicts %v, with the outcome %s and the nomination %q", deleted, b.last().Outcome, b.result.NominatedNodeName)
+		}
+	}
 	b.wantAgreement()
 }
