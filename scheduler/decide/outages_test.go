@@ -60,7 +60,7 @@ func TestHarmAgreesWithTheLibrary(t *testing.T) {
 		on := map[string][]*v1.Pod{"a": mixedPods(chance, "a"), "b": mixedPods(chance, "b")}
 		all := slices.Concat(on["a"], on["b"], mixedPods(chance, "small"), mixedPods(chance, ""))
 		d := deciderSeeing(t, all...)
-		state := preemption.ClusterState{Nodes: []*preemption.Node{node("a", 5), node("b", 5), node("small", 4)}}
+		state := preemption.ClusterState{Nodes: []*preemption.Node{node("a", 5), node("b", 5), node("small", 4)}, AsKubeScheduler: true}
 		for _, object := range all {
 			pod, err := kube.PodRequesting(object, preemption.Resources{preemption.CPU: 1}, nil)
 			check(err)

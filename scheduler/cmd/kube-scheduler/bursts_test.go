@@ -290,6 +290,7 @@ func (b *burst) greedyCouldRun(t testing.TB, pods []v1.Pod) (n int) {
 			pending = append(pending, converted)
 		}
 	}
+	state.AsKubeScheduler = true // for the greedy choice
 	cluster, err := preemption.NewCluster(state)
 	if err != nil {
 		t.Fatal(err)
