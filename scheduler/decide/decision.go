@@ -44,7 +44,7 @@ const (
 	Preempts                  // clearing a node helps
 	Unhelpful                 // nothing that may be evicted helps
 	Ineligible                // the pod may not preempt now, or takes the free room of a lower nominee
-	Waits                     // the pod only waits on Node, for its siblings, or by [Policy.WaitForTerminating]
+	Waits                     // the pod only waits on Node: for its siblings, or by [Policy.WaitForTerminating]
 	Delayed                   // a node may be added in time; see [Policy.PreemptionDelay]
 )
 

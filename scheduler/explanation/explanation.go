@@ -61,8 +61,8 @@ type Explanation struct {
 	// PDBViolations counts the victims whose eviction violates a budget.
 	PDBViolations int `json:"pdbViolations"`
 	// DecidedBy names the criterion that chose the node among the candidates, ""
-	// if there was no other candidate, or none of equal worth came earlier. If sparing a last replica
-	// has changed the victims, it names the workload that was spared.
+	// if there was no other candidate, or none of equal worth came earlier. If sparing a last
+	// replica has changed the victims, it names the workload that was spared.
 	DecidedBy string `json:"decidedBy,omitempty"`
 	// FitNodes take the pod as they are.
 	FitNodes []string `json:"fitNodes"`
