@@ -53,7 +53,7 @@ func TestNodeAffinity(t *testing.T) {
 	}
 }
 
-// judge asks NodeAffinity about the node.
+// judge asks NodeSelector about the node.
 func judge(t *testing.T, node *v1.Node, pod *v1.Pod) preemption.Status {
 	t.Helper()
 	p, err := kube.Pod(pod, nil)
@@ -64,7 +64,7 @@ func judge(t *testing.T, node *v1.Node, pod *v1.Pod) preemption.Status {
 	if err != nil {
 		t.Fatal(err)
 	}
-	prepared, err := kube.NodeAffinity().Prepare(p, nil)
+	prepared, err := preemption.NodeSelector().Prepare(p, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,26 +105,6 @@ func decide(t *testing.T, objects kube.Objects, pod *v1.Pod) string {
 		return ""
 	}
 	return result.Node.Name
-}
-
-// The filter does not judge what did not come from Kubernetes objects.
-func TestNodeAffinityNeedsObjects(t *testing.T) {
-	if _, err := kube.NodeAffinity().Prepare(&preemption.Pod{Name: "p"}, nil); err == nil {
-		t.Error("no error for a pod that was not converted")
-	}
-	pod := podOn("", "p", 0)
-	pod.Spec.NodeSelector = map[string]string{"a": "b"}
-	converted, err := kube.Pod(pod, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	prepared, err := kube.NodeAffinity().Prepare(converted, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := prepared.Begin(&preemption.Node{Name: "n"}); err == nil {
-		t.Error("no error for a node that was not converted")
-	}
 }
 
 func TestUnjudged(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/kube/stable"
 )
 
 func TestQueuesOfPods(t *testing.T) {
@@ -25,7 +26,7 @@ func TestQueuesOfPods(t *testing.T) {
 		Nodes:   []*v1.Node{node},
 		Pods:    []*v1.Pod{pod("job", map[string]string{"team": "a"}, "2"), pod("dns", nil, "1")},
 		Queues:  []*preemption.Queue{{Name: "a", Guarantee: preemption.Resources{preemption.CPU: 1000}}, {Name: "system"}},
-		QueueOf: kube.QueueByLabel("team", "system"),
+		QueueOf: stable.QueueByLabel("team", "system"),
 	}
 	check := func(c *preemption.Cluster) {
 		t.Helper()

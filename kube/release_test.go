@@ -139,7 +139,7 @@ func TestConstraints(t *testing.T) {
 	}
 	converted := check()
 
-	// Gt "7.5" is no match, and no error, for either filter.
+	// Gt "7.5" is no match, and no error.
 	n := nodeWith("n", "pods", "1")
 	n.Labels = map[string]string{"gen": "8"}
 	node, err := kube.Node(n)
@@ -150,11 +150,9 @@ func TestConstraints(t *testing.T) {
 	if err := c.AddNode(node); err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range []preemption.Filter{kube.NodeAffinity(), preemption.NodeSelector()} {
-		e := preemption.Evaluator{Filters: []preemption.Filter{f, preemption.NodeResources()}}
-		if r, err := e.Preempt(t.Context(), &c, converted); err != nil || r.Outcome != preemption.OutcomeUnhelpful {
-			t.Errorf("%T: %v, %v; want unhelpful", f, r, err)
-		}
+	e := preemption.Evaluator{Filters: []preemption.Filter{preemption.NodeSelector(), preemption.NodeResources()}}
+	if r, err := e.Preempt(t.Context(), &c, converted); err != nil || r.Outcome != preemption.OutcomeUnhelpful {
+		t.Errorf("%v, %v; want unhelpful", r, err)
 	}
 
 	p.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0].TopologyKey = ""

@@ -12,21 +12,22 @@ import (
 
 // The names in this file only forward to package stable, which has their full documentation.
 
-// PriorityClasses resolves the priority of pods and groups that only name a class.
-type PriorityClasses stable.PriorityClasses
-
-func (c *PriorityClasses) stable() *stable.PriorityClasses { return (*stable.PriorityClasses)(c) }
-
-// Scale returns how many pods a controller of that namespace should have.
-type Scale stable.Scale
+type (
+	// An ObjectError says which object could not be converted.
+	ObjectError = stable.ObjectError
+	// PriorityClasses resolves the priority of pods and groups that only name a class.
+	PriorityClasses = stable.PriorityClasses
+	// Scale returns how many pods a controller of that namespace should have.
+	Scale = stable.Scale
+)
 
 // NewPriorityClasses indexes the classes; see [stable.NewPriorityClasses].
 func NewPriorityClasses(classes []*schedulingv1.PriorityClass) *PriorityClasses {
-	return (*PriorityClasses)(stable.NewPriorityClasses(classes))
+	return stable.NewPriorityClasses(classes)
 }
 
 // Node converts a node. What pods may request is its allocatable.
-func Node(n *v1.Node) (*preemption.Node, error) { return own(stable.Node(n)) }
+func Node(n *v1.Node) (*preemption.Node, error) { return stable.Node(n) }
 
 // NodeOf returns the Kubernetes node that n was converted from, nil if it was not.
 func NodeOf(n *preemption.Node) *v1.Node { return stable.NodeOf(n) }
@@ -51,11 +52,5 @@ func Selector(s *metav1.LabelSelector) *preemption.Selector { return stable.Sele
 // Availability returns what the disruption controller would work out the budget's status from; see
 // [stable.Availability].
 func Availability(b *policyv1.PodDisruptionBudget, pods []*v1.Pod, scale Scale) (preemption.Availability, error) {
-	return own(stable.Availability(b, pods, stable.Scale(scale)))
-}
-
-// QueueByLabel returns a function for [Objects.QueueOf] and Tracker.SetQueueOf that reads a pod's
-// queue from a label; see [stable.QueueByLabel].
-func QueueByLabel(key, fallback string) func(*v1.Pod) string {
-	return stable.QueueByLabel(key, fallback)
+	return stable.Availability(b, pods, scale)
 }

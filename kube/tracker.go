@@ -8,9 +8,6 @@ import (
 // A Tracker keeps a cluster up to date from informers; see [stable.Tracker].
 type Tracker struct{ *stable.Tracker }
 
-// Err is [stable.Tracker.Err] with this package's [ObjectError].
-func (t *Tracker) Err() error { return ownError(t.Tracker.Err()) }
-
 // NewTracker returns a tracker of an empty cluster under the rules of a release. Unlike that of
 // package stable it reads the newer fields of pods, and takes pod groups and composite ones.
 func NewTracker(release preemption.Release) (*Tracker, error) {
@@ -27,7 +24,7 @@ func NewTracker(release preemption.Release) (*Tracker, error) {
 // setter returns a function that converts an object and hands it to the cluster.
 func setter[K, P any](convert func(K, *PriorityClasses) (P, error), set func(*preemption.Cluster, P) error) func(*preemption.Cluster, K, *stable.PriorityClasses) error {
 	return func(c *preemption.Cluster, o K, classes *stable.PriorityClasses) error {
-		converted, err := convert(o, (*PriorityClasses)(classes))
+		converted, err := convert(o, classes)
 		if err != nil {
 			return err
 		}
