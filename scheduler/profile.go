@@ -121,9 +121,9 @@ func (p *Profile) Filters() []preemption.Filter {
 	return append(filters, last...)
 }
 
-// Rejection is [Scheduler.Rejection] for the upstream plugins of the profile.
+// Rejection returns why one of the profile's upstream plugins rejects a pod before it looks at any node, and false if none does.
 func (p *Profile) Rejection(pod *preemption.Pod, view preemption.View) (preemption.Status, bool, error) {
-	return p.upstream.Rejection(pod, view)
+	return p.upstream.rejection(pod, view)
 }
 
 // concerns reports whether an upstream plugin has to look at a pod.
