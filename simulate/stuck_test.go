@@ -1,0 +1,74 @@
+package simulate_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/simulate"
+)
+
+// besideOtherVictim has two full nodes, and a pod that evicts the one called first. That may never end.
+func besideOtherVictim(t *testing.T, hangs bool) simulate.World {
+	cpu := preemption.Resources{preemption.CPU: 1}
+	var state preemption.ClusterState
+	for i, name := range []string{"first", "second"} {
+		state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: cpu})
+		state.Pods = append(state.Pods, &preemption.Pod{Name: name, NodeName: name, Priority: int32(i), Requests: cpu, GracePeriod: time.Minute})
+	}
+	return simulate.World{
+		Cluster: fixture.NewCluster(t, state), Now: noon, Pending: []*preemption.Pod{{Name: "urgent", Priority: 100, Requests: cpu}},
+		Condition: func(p *preemption.Pod) simulate.Condition {
+			if hangs && p.Name == "first" {
+				return simulate.Stuck
+			}
+			return 0
+		},
+	}
+}
+
+func wantStartOn(t *testing.T, w simulate.World, node string) {
+	t.Helper()
+	r, err := simulate.Run(t.Context(), w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := r.Cluster().Pod("", "urgent").NodeName; got != node {
+		t.Errorf("the pod runs on %q, want %s; %s", got, node, r.Ending())
+	}
+}
+
+func TestSpareStuckSeesAVictimOfTheRun(t *testing.T) {
+	for _, waits := range []bool{false, true} {
+		t.Run(fmt.Sprint("WaitFor=", waits), func(t *testing.T) {
+			w := besideOtherVictim(t, true)
+			w.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
+				if e.Eligible = preemption.SpareStuck(now, 2*time.Minute); waits {
+					e.WaitFor = preemption.EndingWithin(now, time.Minute)
+				}
+			}
+			wantStartOn(t, w, "second")
+		})
+	}
+}
+
+// Two pods start after ten minutes, which proves that the victim is stuck.
+func TestTheDefaultRuleSeesAStuckVictimOfTheRun(t *testing.T) {
+	w := besideOtherVictim(t, true)
+	for _, node := range []string{"first", "second"} {
+		tiny := &preemption.Pod{Name: "tiny-" + node, Priority: 200, NominatedNode: node}
+		w.Arrivals = append(w.Arrivals, simulate.Arrival{At: 10 * time.Minute, Pod: tiny})
+	}
+	wantStartOn(t, w, "second")
+}
+
+// An arrival makes the preemptor decide again while its victim has time left.
+func TestAFixedTimeMakesNoHealthyVictimStuck(t *testing.T) {
+	w := besideOtherVictim(t, false)
+	w.Policy.Evaluator.Eligible = preemption.SpareStuck(noon.Add(time.Hour), time.Minute)
+	w.Arrivals = []simulate.Arrival{{At: 20 * time.Second, Pod: &preemption.Pod{Name: "tiny"}}}
+	w.Departures = []simulate.Departure{{At: 30 * time.Second, Name: "tiny"}}
+	wantStartOn(t, w, "first")
+}
