@@ -1,0 +1,53 @@
+package situation
+
+import (
+	"slices"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
+	"example.com/preemption/scheduler/decide"
+)
+
+// The plugin waits for no stuck pod. Nor does it evict beside a stuck victim, because the node may be at fault.
+
+// hangs says what the input shows of stuck pods.
+type hangs struct {
+	possible bool            // some pod is stuck, or would be after an eviction
+	victimOn map[string]bool // the nodes that have a stuck victim
+}
+
+func (s *Situation) findHangs() hangs {
+	h := hangs{victimOn: map[string]bool{}}
+	isNotStuck := preemption.SpareStuck(s.Now, decide.Overdue)
+	for _, n := range s.Cluster.Nodes() {
+		h.possible = h.possible || s.IsUnreachable(n.Name)
+		for _, p := range s.Cluster.PodsOn(n) {
+			if p.Termination != preemption.NotTerminating && !isNotStuck(nil, preemption.NewPodVictim(p, n), n) {
+				h.possible = true
+				h.victimOn[n.Name] = h.victimOn[n.Name] || p.Termination == preemption.TerminatingByPreemption
+			}
+		}
+	}
+	return h
+}
+
+// sparingStuck returns both rules as an Eligible, or nil if they cannot matter. A critical pod may have no other node, so
+// it gets a try of its own beside a stuck victim.
+func (s *Situation) sparingStuck(preemptor *preemption.Pod, now time.Time) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+	if !s.Config.ownRules || !s.hangs().possible {
+		return nil
+	}
+	notStuck := preemption.SpareStuck(now, decide.Overdue)
+	if preemptor.Priority >= waiting.CriticalPriority && !s.hangs().victimOn[preemptor.NominatedNode] {
+		return notStuck
+	}
+	return preemption.EligibleIfAll(notStuck, func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return !slices.ContainsFunc(v.Pods, s.RunsBesideStuckVictim)
+	})
+}
+
+// RunsBesideStuckVictim reports whether the second rule spares a pod.
+func (s *Situation) RunsBesideStuckVictim(p *preemption.Pod) bool {
+	return s.Config.ownRules && p.Termination == preemption.NotTerminating && s.hangs().victimOn[p.NodeName]
+}
