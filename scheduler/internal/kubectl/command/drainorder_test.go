@@ -20,6 +20,7 @@ func TestOrderOfADrain(t *testing.T) {
 	)
 	runCases(t, []commandCase{
 		{"two drains", cluster, "", drainBoth, 0, "3 moved, 0 left pending.*" + race},
+		{"the worst run counts", cluster, "", drainBoth + " --fail-on-outage", 1, "Outage: the running pods of Deployment default/db fall from 1 to 0.* if the small pods"},
 		{"two failures", cluster, "", strings.ReplaceAll(drainBoth, "drain", "fail"), 0, race},
 		{"a zone", cluster, "", "simulate --what-if 'nodes topology.kubernetes.io/zone=a=drain'", 0, race},
 		{"a name in the middle", nodes + pod("api-1", "a1", 1) + pod("web-1", "a1", 1) + pod("db-1", "a2", 4), "", drainBoth, 0, race},
@@ -28,6 +29,7 @@ func TestOrderOfADrain(t *testing.T) {
 	together := largeNode("a1") + nodeDoc("a2") + free + small + pod("db-1", "a1", 4)
 	runSilentCases(t, []commandCase{
 		{"there is room in any order", cluster + nodeDoc("b3"), "", drainBoth, 0, "a race"},
+		{"no run has an outage", cluster + nodeDoc("b3"), "", drainBoth + " --fail-on-outage", 0, "Outage"},
 		{"one node", largeNode("a1") + free + small + pod("db-1", "a1", 4), "", "simulate" + drainA1, 0, "a race"},
 		{"the second node is empty", together, "", drainBoth, 0, "a race"},
 	})

@@ -19,6 +19,8 @@ import (
 type Played struct {
 	*explanation.Simulation
 	Report *simulate.Report
+	// RaceOutages are the degraded workloads of other orders, apart from those that Degraded has.
+	RaceOutages []predict.RaceOutage
 	// AllRun says that the pods asked about run at the end, NoneTried that the scheduler
 	// tries none of them.
 	AllRun, NoneTried bool
@@ -53,6 +55,7 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	}
 	x.Consequences, x.LeftOut = consequences(s, plan, end, why), leftOut(s, m.LeftOut)
 	x.Degraded = m.Degraded(r)
+	x.RaceOutages = newOutages(m.OtherOutages, x.Degraded)
 	if err := markWithoutManifest(ctx, s, r, &x.Consequences, x.Degraded); err != nil {
 		return nil, err
 	}
@@ -74,6 +77,21 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 		}
 	}
 	return x, nil
+}
+
+// newOutages returns the first outage of each workload that is not among the known ones.
+func newOutages(outages []predict.RaceOutage, known []explanation.DegradedWorkload) (list []predict.RaceOutage) {
+	nameOf := func(w explanation.DegradedWorkload) [3]string { return [3]string{w.Namespace, w.Kind, w.Name} }
+	seen := map[[3]string]bool{}
+	for _, w := range known {
+		seen[nameOf(w)] = true
+	}
+	for _, o := range outages {
+		if name := nameOf(o.DegradedWorkload); !seen[name] {
+			list, seen[name] = append(list, o), true
+		}
+	}
+	return list
 }
 
 // knowsBudgets is false if there may be PDBs that the input lacks altogether.
