@@ -44,8 +44,8 @@ func TestThePluginEvictsElsewhereBesideAStuckPod(t *testing.T) {
 		runSilentCases(t, []commandCase{{"a pod with time left", rest + leavingOn("a1", "12:01", false) + urgent, "", question, 0, "pod/(near|far)"}})
 	}
 	runSilentCases(t, []commandCase{{"kube-scheduler", rest + leavingOn("a1", "11:00", false) + urgent, "", "simulate -o name", 1, "pod/(near|far)"}})
-	onlyNode := readyAtNoon("a1") + podDoc("near", "Job", "a1", 15, 2, "") + leavingOn("a1", "11:00", true) + urgent
-	runCases(t, []commandCase{{"the reason", onlyNode, "", "explain p" + plugin + " -o wide", 1, "a stuck victim on the node"}})
+	onlyNode := readyAtNoon("a1") + podDoc("near", "Job", "a1", 15, 2, "") + leavingOn("a1", "11:00", true) + podDoc("p", "Job", "", 100, 4, "")
+	runCases(t, []commandCase{{"the reason", onlyNode, "", "explain p" + strings.Replace(plugin, "-o name", "-o wide", 1), 1, "a stuck victim on the node"}})
 }
 
 func TestDumpThatLacksMostNamespaces(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"example.com/preemption/scheduler/explanation"
@@ -14,7 +15,8 @@ import (
 func TestManifestDefaults(t *testing.T) {
 	const spec = `"spec":{"hostNetwork":true,"containers":[{"name":"a","resources":{"limits":{"cpu":"3"}},"ports":[{"containerPort":80}]}]}`
 	manifest := `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"default","name":"p"},` + spec + `}`
-	stored := `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"default","name":"p","uid":"1"},` + spec + `}`
+	stored := `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"default","name":"p","uid":"1"},` +
+		strings.Replace(spec, `{`, `{"terminationGracePeriodSeconds":30,`, 1) + `}`
 	taken := podJSON("web", `{"nodeName":"n1","priority":5,"hostNetwork":true,"containers":[{"name":"a","ports":[{"containerPort":80}]}]}`)
 	file := filepath.Join(t.TempDir(), "pod.json")
 	if err := os.WriteFile(file, []byte(manifest), 0o600); err != nil {
