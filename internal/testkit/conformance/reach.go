@@ -37,7 +37,7 @@ var rules = []reach{
 	{"a pod under several budgets", someVictim(func(s *situation, p *preemption.Pod) bool {
 		n := 0
 		for _, b := range s.state.DisruptionBudgets {
-			if b.Namespace == p.Namespace && b.Selector.Matches(p.Labels) && !isEmpty(b.Selector) && !slices.Contains(b.Disrupted, p.Name) {
+			if b.Namespace == p.Namespace && b.Selector.Matches(p.Labels) && b.Selector.Validate() == nil && !isEmpty(b.Selector) && !slices.Contains(b.Disrupted, p.Name) {
 				n++
 			}
 		}
@@ -50,7 +50,7 @@ var rules = []reach{
 	})},
 	{"pod without labels that a budget's selector matches", someVictim(func(s *situation, p *preemption.Pod) bool {
 		return len(p.Labels) == 0 && slices.ContainsFunc(s.state.DisruptionBudgets, func(b *preemption.PodDisruptionBudget) bool {
-			return b.Namespace == p.Namespace && b.Selector.Matches(nil)
+			return b.Namespace == p.Namespace && b.Selector.Matches(nil) && b.Selector.Validate() == nil
 		})
 	})},
 	{"pods in a group evicted as one", someMember(func(u unit) bool { return u.atomic && u.release != preemption.Release136 })},

@@ -80,7 +80,9 @@ func holdingUp(r *simulate.Report) func(*preemption.Pod) bool {
 		add(broken.Budget)
 	}
 	return func(p *preemption.Pod) bool {
-		covers := func(b *preemption.PodDisruptionBudget) bool { return b.Selector.Matches(p.Labels) }
+		covers := func(b *preemption.PodDisruptionBudget) bool {
+			return b.Selector.Matches(p.Labels) && b.Selector.Validate() == nil
+		}
 		return awaited[p.String()] || slices.ContainsFunc(budgets[p.Namespace], covers)
 	}
 }
