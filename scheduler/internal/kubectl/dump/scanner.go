@@ -147,7 +147,8 @@ func (s *scanner) peekLine() ([]byte, error) {
 		line = line[:i+1]
 	}
 	if bytes.IndexByte(line, 0) >= 0 {
-		return nil, fmt.Errorf("%v: binary data, or UTF-16 appended to UTF-8: want JSON or YAML in one encoding", s.at())
+		return nil, fmt.Errorf("%v: binary data: extract an archive and pass its directory with -R -f, "+
+			"or save the text in one encoding, such as UTF-8", s.at())
 	}
 	if i := bytes.IndexByte(line, '\r'); i >= 0 && !isJSON(line) && len(bytes.TrimSpace(line[i:])) > 0 {
 		return nil, fmt.Errorf("%v: a line ends in a bare carriage return: convert the line endings to LF or CRLF", s.at())
