@@ -44,6 +44,9 @@ func TestThePluginEvictsElsewhereBesideAStuckPod(t *testing.T) {
 		runSilentCases(t, []commandCase{{"a pod with time left", rest + leavingOn("a1", "12:01", false) + urgent, "", question, 0, "pod/(near|far)"}})
 	}
 	runSilentCases(t, []commandCase{{"kube-scheduler", rest + leavingOn("a1", "11:00", false) + urgent, "", "simulate -o name", 1, "pod/(near|far)"}})
+	elsewhere := readyAtNoon("a1") + readyAtNoon("b1") + leavingOn("a1", "11:00", false) + podDoc("high", "Job", "a1", 500, 2, "") +
+		podDoc("far", "Job", "b1", 20, 4, "") + podDoc("p", "Job", "", 100, 4, "")
+	runCases(t, []commandCase{{"the contrast", elsewhere, "", "explain p" + strings.Replace(plugin, "-o name", "", 1), 0, "Compared with kube-scheduler"}})
 	onlyNode := readyAtNoon("a1") + podDoc("near", "Job", "a1", 15, 2, "") + leavingOn("a1", "11:00", true) + podDoc("p", "Job", "", 100, 4, "")
 	runCases(t, []commandCase{{"the reason", onlyNode, "", "explain p" + strings.Replace(plugin, "-o name", "-o wide", 1), 1, "a stuck victim on the node"}})
 }

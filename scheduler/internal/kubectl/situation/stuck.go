@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -50,4 +51,20 @@ func (s *Situation) sparingStuck(preemptor *preemption.Pod, now time.Time) func(
 // RunsBesideStuckVictim reports whether the second rule spares a pod.
 func (s *Situation) RunsBesideStuckVictim(p *preemption.Pod) bool {
 	return s.Config.ownRules && p.Termination == preemption.NotTerminating && s.hangs().victimOn[p.NodeName]
+}
+
+// ContrastBesideStuckPods gives a result the contrast that the rules for stuck pods have switched off, unless they have
+// changed the decision. It has to be made without them, because kube-scheduler does not know them.
+func (s *Situation) ContrastBesideStuckPods(ctx context.Context, r *preemption.Result) error {
+	if !s.Evaluator.Contrast || s.sparingStuck(r.Preemptor, s.Now) == nil {
+		return nil
+	}
+	healthy := *s
+	healthy.hangs = func() hangs { return hangs{} }
+	plain, err := healthy.EvaluatorFor(r.Preemptor).Preempt(ctx, s.Cluster, r.Preemptor)
+	samePods := func(a, b *preemption.Victim) bool { return slices.Equal(a.Pods, b.Pods) }
+	if err == nil && plain.Outcome == r.Outcome && plain.Node == r.Node && slices.EqualFunc(plain.Victims, r.Victims, samePods) {
+		r.Contrast = plain.Contrast
+	}
+	return err
 }
