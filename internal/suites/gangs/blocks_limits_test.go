@@ -13,8 +13,8 @@ import (
 	"example.com/preemption/internal/testkit/fixture"
 )
 
-// These gangs look like those of blocks_test.go, but blocks alone would give them a poor plan. The bounds are the plans of
-// version 0.25, which had no blocks.
+// These gangs look like those of blocks_test.go, but blocks alone would give them a poor plan. The bounds are the plans that
+// are found without blocks.
 
 // A damage is compared field by field. Outages count only with SpareLastReplicas.
 type damage struct{ priority, outages, victims int }
