@@ -9,6 +9,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
+	"k8s.io/klog/v2"
+	fwk "k8s.io/kube-scheduler/framework"
 )
 
 // An activation skips the scheduling queue's back-off. If a busy PDB had hundreds of held pods activated twice
@@ -43,7 +45,7 @@ func (r *retry) request(now time.Time) {
 func (p *preemptor) requestRetry() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.retry.request(time.Now())
+	p.retry.request(time.Now().Truncate(retryPeriod)) // of those that one event makes due, the highest come first
 }
 
 // activations are shared by all profiles, because those share one scheduling loop.
@@ -131,4 +133,45 @@ func (s *siblings) timeAttempt(t turn) {
 	}
 	p.retry.postFilter = time.Since(t.began)
 	a.lastAttempt = time.Now()
+}
+
+// Rationed wraps a queueing hint, which may be nil. Any deallocation of a claim may help any pod that lacks devices, and a
+// thousand of them would keep all lower pods waiting. So the hint only makes those of the crowd due for an activation.
+func Rationed(handle fwk.Handle, hint fwk.QueueingHintFn) fwk.QueueingHintFn {
+	return func(logger klog.Logger, pod *v1.Pod, before, after any) (answer fwk.QueueingHint, err error) {
+		if answer = fwk.Queue; hint != nil {
+			answer, err = hint(logger, pod, before, after)
+		}
+		if s, found := schedulers.Load(handle.SharedInformerFactory()); found && answer == fwk.Queue && pod.Status.NominatedNodeName == "" {
+			if p := (*s.(*siblings).crowd.Load())[pod.UID]; p != nil {
+				p.requestRetry() // the queue holds its lock, so nobody may call the queue with that of a preemptor
+				return fwk.QueueSkip, err
+			}
+		}
+		return answer, err
+	}
+}
+
+// findCrowd finds the preemptors without a nomination that come after the highest batch of them.
+func (d *Decider) findCrowd() {
+	former, crowd, expected := *d.siblings.crowd.Load(), map[types.UID]*preemptor{}, time.Duration(0)
+	isUnnominated := func(pod *v1.Pod) bool { return cmp.Or(d.latest(pod), pod).Status.NominatedNodeName == "" }
+	var all []duePreemptor
+	d.siblings.each(func(_ types.UID, p *preemptor) {
+		if i := slices.IndexFunc(p.pods, isUnnominated); i >= 0 {
+			all = append(all, duePreemptor{p, corev1helpers.PodPriority(p.pods[i]), p.pods[i].CreationTimestamp.Time})
+		} else if len(p.pods) > 0 && former[p.pods[0].UID] != nil && !p.retry.due.IsZero() {
+			p.retry.due = time.Unix(0, 0) // the hint has not seen its nomination yet, so it goes first
+		}
+	})
+	slices.SortFunc(all, highestFirst)
+	for _, x := range all {
+		x.preemptor.mu.Lock()
+		for i := 0; i < len(x.preemptor.pods) && expected >= batchTime; i++ {
+			crowd[x.preemptor.pods[i].UID] = x.preemptor
+		}
+		expected += shortestFiltering + x.preemptor.retry.postFilter
+		x.preemptor.mu.Unlock()
+	}
+	d.siblings.crowd.Store(&crowd)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -17,6 +18,7 @@ type siblings struct {
 	requests    requests
 	recent      recentVictims
 	activations activations
+	crowd       atomic.Pointer[map[types.UID]*preemptor] // by the UIDs of their pods; see Rationed
 }
 
 var schedulers sync.Map // informers.SharedInformerFactory to *siblings
@@ -25,6 +27,7 @@ var schedulers sync.Map // informers.SharedInformerFactory to *siblings
 func (d *Decider) join(ctx context.Context) {
 	factory := d.handle.SharedInformerFactory()
 	first := &siblings{requests: requests{byVictim: map[types.UID]*request{}}}
+	first.crowd.Store(new(map[types.UID]*preemptor))
 	s, _ := schedulers.LoadOrStore(factory, first)
 	context.AfterFunc(ctx, func() { schedulers.Delete(factory) })
 	d.siblings = s.(*siblings)
