@@ -16,6 +16,7 @@ import (
 	"example.com/preemption/internal/waiting"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/claims"
+	"example.com/preemption/scheduler/internal/dra"
 )
 
 // profileFilter is the scheduler's own filters for one preemptor, as a filter of
@@ -92,7 +93,7 @@ func (f *profileFilter) mayHelp(n *preemption.Node) bool {
 func (f *profileFilter) Monotone() bool {
 	return f.listed && !slices.ContainsFunc(f.plugins, func(name string) bool {
 		switch {
-		case ofNode.Has(name) || name == names.VolumeRestrictions || name == names.NodeResourcesFit:
+		case ofNode.Has(name) || name == names.VolumeRestrictions || name == names.NodeResourcesFit || name == dra.PluginName:
 			return false
 		case name == names.PodTopologySpread:
 			// Members of a group on other nodes raise the minimum.

@@ -6,6 +6,9 @@ import "context"
 // PluginName is what a profile calls the plugin.
 const PluginName = "PreemptibleDevices"
 
+// CostlyKey is in a cycle's state if the dry runs of all nodes would stall the scheduler, so that a sample has to do.
+const CostlyKey = PluginName + "/costly"
+
 type dryRunKey struct{}
 
 // ForDryRuns returns the context in which a preemption runs the filters. A cycle's state could not carry that mark,
