@@ -72,7 +72,7 @@ func BenchmarkGangOfCustomScheduler(b *testing.B) {
 }
 
 func TestTheFilesToCopyDoNotImportKubeScheduler(t *testing.T) {
-	for _, name := range []string{"inventory.go", "allocate.go", "nominees.go", "example_test.go"} {
+	for _, name := range []string{"inventory.go", "tally.go", "allocate.go", "nominees.go", "example_test.go"} {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
 		if err != nil {
 			t.Fatal(err)
@@ -90,7 +90,7 @@ func TestADryRunBeginsNoNodeAfterATimeout(t *testing.T) {
 	objects, x := fullCluster(3, 32, 1, 32)
 	x.features.DeviceTaints = true
 	x.slices["n1"][0].Spec.Devices[0].Taints = []resourcev1.DeviceTaint{{Effect: resourcev1.DeviceTaintEffectNoSchedule}}
-	run, pod, holder := &dryRun{inventory: x, held: x.fixed}, objects.Pods[0], objects.Pods[1:2]
+	run, pod, holder := &dryRun{inventory: x, base: x.fixed}, objects.Pods[0], objects.Pods[1:2]
 	for i, step := range []struct {
 		node    int
 		others  []*v1.Pod

@@ -24,7 +24,7 @@ func (p *plugin) Reserve(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod,
 	if dra.IsDryRun(ctx) { // it is that of a group, whose next member has to know about this one
 		run, err := s.dryRun()
 		if err == nil {
-			run.promiseOnce.Do(func() { run.inventory.promise(ctx, node.Node(), pod) })
+			run.keepOnce.Do(func() { run.inventory.keepFor(ctx, node.Node(), pod) })
 		}
 		return fwk.AsStatus(err)
 	}
@@ -37,10 +37,9 @@ func (p *plugin) Reserve(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod,
 	return p.DynamicResources.Reserve(ctx, cycle, pod, name)
 }
 
-// chooseWithout repeats the filtering of DynamicResources for one node, while some devices seem to be allocated.
+// chooseWithout repeats the filtering of DynamicResources for one node, while some devices count as taken.
 func (p *plugin) chooseWithout(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo, kept []device) error {
-	// Only under this name does the tracker accept a claim that exists in memory alone.
-	claim := &resourcev1.ResourceClaim{ObjectMeta: metav1.ObjectMeta{Name: "<extended-resources>", UID: Name}}
+	claim := &resourcev1.ResourceClaim{ObjectMeta: metav1.ObjectMeta{Name: inMemoryClaim, UID: Name}}
 	claim.Status.Allocation = &resourcev1.AllocationResult{}
 	for _, d := range kept {
 		claim.Status.Allocation.Devices.Results = append(claim.Status.Allocation.Devices.Results, *d)
@@ -57,7 +56,7 @@ func (p *plugin) chooseWithout(ctx context.Context, cycle fwk.CycleState, pod *v
 }
 
 func (p *plugin) Unreserve(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node string) {
-	if !dra.IsDryRun(ctx) {
+	if stateOf(cycle) == nil || !dra.IsDryRun(ctx) {
 		p.DynamicResources.Unreserve(ctx, cycle, pod, node)
 	}
 }
