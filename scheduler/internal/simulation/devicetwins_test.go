@@ -24,7 +24,7 @@ func TestAPodEvictsTheSameAsInTheTwin(t *testing.T) {
 }
 
 func wantVictimsOfTheTwin(t *testing.T, args, twinArgs string) {
-	twin, own := profileWith(t, twinArgs), withDevices(profileWith(t, args))
+	twin, own := profileWith(t, twinArgs), profileWith(t, args)
 	for seed := range uint64(size.Of(16, 100)) * *scale {
 		victimsWith := func(gpus gpuKind, profile config.KubeSchedulerProfile) (victims []string) {
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -62,7 +62,7 @@ func TestBurstsForDevicesBesideTheTwin(t *testing.T) {
 			t.Run(fmt.Sprint(kind.name, "/", seed), func(t *testing.T) {
 				twin, own := kind, kind
 				twin.gpus, own.gpus = ofNodes, []gpuKind{byClaims, ofClass}[seed%2]
-				c := comparison{t.Name(), playSeed(t, twin, seed, profile), playSeed(t, own, seed, withDevices(profile))}
+				c := comparison{t.Name(), playSeed(t, twin, seed, profile), playSeed(t, own, seed, profile)}
 				if len(kind.faults) == 0 { // otherwise the two meet different faults, and chance outweighs the difference
 					all = append(all, c)
 				}
