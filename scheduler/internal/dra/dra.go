@@ -6,7 +6,7 @@ import "context"
 // PluginName is what a profile calls the plugin.
 const PluginName = "PreemptibleDevices"
 
-// CostlyKey is in a cycle's state if the dry runs of all nodes would stall the scheduler, so that a sample has to do.
+// CostlyKey is in a cycle's state if the dry runs of all nodes would stall the scheduler, so that a quicker search has to do.
 const CostlyKey = PluginName + "/costly"
 
 type dryRunKey struct{}
