@@ -258,6 +258,15 @@ func TestGuardAGangDoesNotPreferAPodThatMayHang(t *testing.T) {
 	want(t, plan(t, c, pod("worker", "", 100, 1, 0)).Delete, "batch")
 }
 
+func TestAGangWaitsRatherThanTakeAServiceDown(t *testing.T) {
+	deleted := pod("deleted", "b", 0, 1, 540, ending(preemption.TerminatingOther, 30*time.Second))
+	unique := func(p *preemption.Pod) { p.Unique = true }
+	for _, running := range list(pod("db", "a", 0, 1, 120, of("db")), pod("step", "a", 0, 1, 120, unique)) {
+		c := build(t, preemption.ClusterState{Nodes: list(node("a", 1, ""), node("b", 1, "")), Pods: list(running, deleted)})
+		want(t, plan(t, c, pod("worker", "", 100, 1, 0)).Delete)
+	}
+}
+
 func TestGuardAGangThatFitsIsStillSpread(t *testing.T) {
 	c := build(t, preemption.ClusterState{Nodes: list(node("a", 8, ""), node("b", 8, ""))})
 	if r := plan(t, c, pod("w1", "", 100, 1, 0), pod("w2", "", 100, 1, 0)); r.Assignments[0].Node == r.Assignments[1].Node {
