@@ -10,7 +10,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"example.com/preemption/scheduler/decide"
+	"example.com/preemption/scheduler/internal/decide"
 )
 
 // inTurn has three replicas and a batch pod on one node. The PDB allows one eviction, and urgent pods may

@@ -6,7 +6,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"example.com/preemption/scheduler/decide"
+	"example.com/preemption/scheduler/internal/decide"
 )
 
 func spreadReplica(name string) *v1.Pod {

@@ -10,7 +10,7 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
 
-	"example.com/preemption/scheduler/decide"
+	"example.com/preemption/scheduler/internal/decide"
 )
 
 // changePDBWhileDeciding updates the PDB after the decision has read it.

@@ -17,7 +17,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 	fwk "k8s.io/kube-scheduler/framework"
 
-	"example.com/preemption/scheduler/decide"
+	"example.com/preemption/scheduler/internal/decide"
 )
 
 // eachPreemptor runs a test for the library's decision, for kube-scheduler's search and for a group.

@@ -7,7 +7,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/waiting"
-	"example.com/preemption/scheduler/decide"
+	"example.com/preemption/scheduler/internal/decide"
 )
 
 // The plugin waits for no stuck pod. Nor does it evict beside a stuck victim, because the node may be at fault.
