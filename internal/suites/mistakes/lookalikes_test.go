@@ -22,12 +22,12 @@ func TestNoNamespacesAtAll(t *testing.T) {
 	})
 }
 
-func TestPDBWithoutNamespaceThatServesAPodWithoutOne(t *testing.T) {
+func TestPDBWithoutNamespaceBesideAPodWithoutOne(t *testing.T) {
 	play(t, func(s *scene) {
 		state := guarded(pdb("db", 0))
 		state.DisruptionBudgets[0].Namespace = ""
 		s.load(state)
-		s.ok(s.AddPod(pod("db-1", "", 100, 4, func(p *preemption.Pod) { p.Namespace = "" })))
+		s.ok(s.AddPod(pod("other", "", 100, 4, func(p *preemption.Pod) { p.Namespace = "" })))
 		s.evicts(s.decide(respectful, urgent()).Delete, "db")
 	})
 }
