@@ -258,12 +258,14 @@ func TestGuardAGangDoesNotPreferAPodThatMayHang(t *testing.T) {
 	want(t, plan(t, c, pod("worker", "", 100, 1, 0)).Delete, "batch")
 }
 
-func TestAGangWaitsRatherThanTakeAServiceDown(t *testing.T) {
-	deleted := pod("deleted", "b", 0, 1, 540, ending(preemption.TerminatingOther, 30*time.Second))
-	unique := func(p *preemption.Pod) { p.Unique = true }
-	for _, running := range list(pod("db", "a", 0, 1, 120, of("db")), pod("step", "a", 0, 1, 120, unique)) {
-		c := build(t, preemption.ClusterState{Nodes: list(node("a", 1, ""), node("b", 1, "")), Pods: list(running, deleted)})
-		want(t, plan(t, c, pod("worker", "", 100, 1, 0)).Delete)
+// The deleted pod has 30 seconds left. If pods have just started on both nodes, later starts would show that it hangs.
+func TestAGangCountsOnADeletedPodUnlessTheClusterIsQuiet(t *testing.T) {
+	for minutes, victims := range map[int][]string{1: nil, 120: {"db"}} {
+		c := build(t, preemption.ClusterState{Nodes: list(node("a", 1, ""), node("b", 1, "")), Pods: list(
+			pod("db", "a", 0, 1, 540, of("db")), pod("deleted", "b", 0, 1, 540, ending(preemption.TerminatingOther, 30*time.Second)),
+			pod("agent-a", "a", 500, 0, minutes), pod("agent-b", "b", 500, 0, minutes),
+		)})
+		want(t, plan(t, c, pod("worker", "", 100, 1, 0)).Delete, victims...)
 	}
 }
 
