@@ -2,14 +2,13 @@ package audit
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
 	"example.com/preemption/scheduler/internal/kubectl/workload"
 )
 
@@ -39,7 +38,7 @@ var podChecks = []check{
 		look: func(a *auditor, found func(string, ...string)) {
 			var list []*v1.Pod
 			for _, p := range a.shown() {
-				if isSystem(p.Namespace) && a.priority[p] <= 0 && !explain.IsMirror(p) {
+				if situation.IsSystemNamespace(p.Namespace) && a.priority[p] <= 0 && !explain.IsMirror(p) {
 					list = append(list, p)
 				}
 			}
@@ -86,10 +85,4 @@ func (a *auditor) ordinary() int32 {
 		}
 	}
 	return ordinary
-}
-
-func isSystem(namespace string) bool {
-	return namespace == "amazon-cloudwatch" || slices.ContainsFunc([]string{"kube-", "openshift-", "gke-", "gmp-"}, func(prefix string) bool {
-		return strings.HasPrefix(namespace, prefix)
-	})
 }

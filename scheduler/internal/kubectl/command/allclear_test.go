@@ -65,13 +65,18 @@ func TestDumpThatLacksMostNamespaces(t *testing.T) {
 	}
 	const question, warning = "simulate --fail-on-outage", "dumped without -A"
 	builtIn, dns, web, api := namespaces("default", "kube-system", "kube-public"), in("kube-system", "dns", "Job"), in("shop", "web", "Job"), in("bank", "api", "Job")
+	platform := namespaces("openshift-dns", "openshift-etcd") + in("openshift-dns", "dns", "DaemonSet") + in("openshift-etcd", "guard", "Job")
 	runCases(t, []commandCase{
 		{"one pod", realNode + web, "", question, 0, warning},
 		{"two namespaces", realNode + web + api, "", question, 0, warning},
 		{"only the system", realNode + builtIn + namespaces("shop", "bank") + dns, "", question, 0, warning},
+		{"one of three namespaces", realNode + builtIn + namespaces("shop", "bank", "mail") + web, "", question, 0, warning},
+		{"a must-gather", realNode + builtIn + platform, "", question, 0, warning},
 	})
 	runSilentCases(t, []commandCase{
 		{"a whole cluster", realNode + builtIn + namespaces("shop", "bank", "empty") + dns + web, "", question, 0, warning},
+		{"a whole OpenShift", realNode + builtIn + platform + namespaces("shop") + web, "", question, 0, warning},
+		{"a whole cluster without system pods", realNode + builtIn + namespaces("shop") + web, "", question, 0, warning},
 		{"a new cluster", realNode + builtIn + dns, "", question, 0, warning},
 		{"a system in other namespaces", realNode + web + in("network", "agent", "DaemonSet"), "", question, 0, warning},
 		{"a handwritten cluster", nodeDoc("a1") + web + api, "", question, 0, warning},
