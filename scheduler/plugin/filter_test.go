@@ -38,7 +38,8 @@ func withLowerNominee(t *testing.T, s setup) *policyBench {
 }
 
 func (b *policyBench) nominate(p *v1.Pod, node string) {
-	b.fatal(b.pods.Add(nominatedTo(node, p)))
+	p.Status.NominatedNodeName = node
+	b.fatal(b.pods.Add(p))
 	b.nominated[node] = append(b.nominated[node], p)
 }
 

@@ -28,7 +28,9 @@ func preempted(p *v1.Pod) *v1.Pod {
 	return p
 }
 
+// nominatedTo returns a copy, because the plugin may be reading the pod in the informer's store.
 func nominatedTo(node string, p *v1.Pod) *v1.Pod {
+	p = p.DeepCopy()
 	p.Status.NominatedNodeName = node
 	return p
 }
