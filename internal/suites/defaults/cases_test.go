@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/preemptiontest"
 )
 
 func TestALastReplicaIsSpared(t *testing.T) {
@@ -246,7 +247,14 @@ func TestGuardAParentsPriorityStillProtectsUnder137(t *testing.T) {
 		PodGroups:          list(&preemption.PodGroup{Namespace: "ns", Name: "workers", Parent: "ray"}),
 		CompositePodGroups: list(&preemption.CompositePodGroup{Namespace: "ns", Name: "ray", Priority: 500}),
 	})
-	want(t, decide(t, c, pod("urgent", "", 100, 1, 0)).Delete)
+	want(t, judged(t, c, pod("urgent", "", 100, 1, 0)).Delete)
+
+	stock := c.State()
+	stock.AsKubeScheduler, stock.Release = true, preemption.Release136
+	r := judged(t, build(t, stock), pod("urgent", "", 100, 1, 0))
+	if want(t, r.Delete, "worker"); preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{}) == nil {
+		t.Error("the checker accepts kube-scheduler's victim by the default rules")
+	}
 }
 
 // No start proves that the pod is overdue.

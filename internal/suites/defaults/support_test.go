@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/preemptiontest"
 )
 
 type labels = map[string]string
@@ -84,6 +85,14 @@ func decide(t *testing.T, c *preemption.Cluster, p *preemption.Pod) *preemption.
 	if x.Outcome != r.Outcome || x.Node != r.Node || !slices.Equal(names(x.Delete), names(r.Delete)) {
 		t.Errorf("Preempt evicts %v, but Examine %v", r.Delete, x.Delete)
 	}
+	return r
+}
+
+// judged is decide for a small cluster, whose result the exported checker has to accept.
+func judged(t *testing.T, c *preemption.Cluster, p *preemption.Pod) *preemption.Result {
+	t.Helper()
+	r := decide(t, c, p)
+	check(t, preemptiontest.CheckResult(c, c.DisruptionBudgets(), p, r, preemptiontest.Settings{}))
 	return r
 }
 

@@ -1,0 +1,84 @@
+package defaults
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"example.com/preemption"
+)
+
+// These tests have the default rules beside a caller's own functions.
+
+// refusing returns an evaluator whose filter refuses a node while it has the pod of that name.
+func refusing(name string) *preemption.Evaluator {
+	filter := preemption.PodsFilter("custom", true, func(_ *preemption.Pod, _ *preemption.Node, others []*preemption.Pod) preemption.Status {
+		if slices.Contains(names(others), name) {
+			return preemption.Status{Code: preemption.Unschedulable}
+		}
+		return preemption.Status{}
+	})
+	return &preemption.Evaluator{Filters: append(preemption.DefaultFilters(), filter)}
+}
+
+// For a pod of two CPUs the reprieve takes web-3 and web-2, but web-2 alone is the best victim.
+func unequalReplicas(t *testing.T) *preemption.Cluster {
+	return build(t, preemption.ClusterState{
+		Nodes: list(node("a", 6, "")), DisruptionBudgets: pdb(selecting("web"), 1),
+		Pods: list(pod("web-0", "a", 400, 2, 9, of("web")), pod("web-1", "a", 300, 1, 9, of("web")),
+			pod("web-2", "a", 200, 2, 9, of("web")), pod("web-3", "a", 100, 1, 9, of("web"))),
+	})
+}
+
+func TestTheBestVictimsHaveToPassACustomFilter(t *testing.T) {
+	for _, policy := range list(preemption.BudgetsAsUpstream, preemption.BudgetsRespected) {
+		for refused, victim := range map[string]string{"nobody": "web-2", "web-0": "web-0"} {
+			e, urgent := refusing(refused), pod("urgent", "", 1000, 2, 0)
+			e.Budgets = policy
+			r, err := e.Preempt(t.Context(), unequalReplicas(t), urgent)
+			check(t, err)
+			want(t, r.Delete, victim)
+
+			x, err := e.Examine(t.Context(), unequalReplicas(t), urgent)
+			check(t, err)
+			if want(t, x.Delete, victim); refused == "nobody" && len(x.Nodes[0].Steps) > 0 {
+				t.Errorf("the report has the steps %v of a reprieve that did not decide", x.Nodes[0].Steps)
+			}
+		}
+	}
+}
+
+// The reprieve violates the PDB. web-2 alone would free enough, but the filter wants the ownerless pod gone as well.
+func TestBestVictimsThatACustomFilterRefusesAreNotTaken(t *testing.T) {
+	c := build(t, preemption.ClusterState{
+		Nodes: list(node("a", 4, "")), DisruptionBudgets: pdb(selecting("web"), 1),
+		Pods: list(pod("web-1", "a", 300, 1, 9, of("web")), pod("web-2", "a", 200, 2, 9, of("web")), pod("web-3", "a", 100, 1, 9, of("web")),
+			pod("licence", "a", 0, 0, 9)),
+	})
+	r, err := refusing("licence").Preempt(t.Context(), c, pod("urgent", "", 1000, 2, 0))
+	check(t, err)
+	want(t, r.Delete, "licence", "web-2")
+}
+
+// The best set would be the large pod alone, but these functions of the caller get the reprieve's victims.
+func TestAHookIsNotOverruledByTheBestVictims(t *testing.T) {
+	c := build(t, preemption.ClusterState{
+		Nodes: list(node("a", 4, "")), Pods: list(pod("large", "a", 100, 2, 99), pod("small-1", "a", 100, 1, 9), pod("small-2", "a", 100, 1, 9)),
+	})
+	keepAll := func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+		return all, nil
+	}
+	for name, e := range map[string]preemption.Evaluator{
+		"Compare": {Compare: func(a, b *preemption.Victim) int { return b.Pods[0].Start.Compare(a.Pods[0].Start) }},
+		"Accept": {Accept: func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+			return preemption.Status{}
+		}},
+		"Extenders": {Extenders: list(preemption.Extender{Name: "idle", Process: keepAll})},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, err := e.Preempt(t.Context(), c, pod("urgent", "", 1000, 2, 0))
+			check(t, err)
+			want(t, r.Delete, "small-1", "small-2")
+		})
+	}
+}
