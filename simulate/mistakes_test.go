@@ -2,6 +2,7 @@ package simulate_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -28,6 +29,25 @@ func TestTheMinAvailableOfTheClustersPDBIsJudged(t *testing.T) {
 	}
 	if len(r.Violations) != 1 || len(r.Broken) != 1 || r.Broken[0].Shortfall != 1 {
 		t.Errorf("the violations are %v and the broken PDBs %+v, want one that lacks one pod", r.Violations, r.Broken)
+	}
+}
+
+// The single pod gets the free room if it outranks the gang's lowest member, or the priority that the gang states.
+func TestAGangIsQueuedByItsLowestMemberOrItsOwnPriority(t *testing.T) {
+	cpu := preemption.Resources{preemption.CPU: 1}
+	for stated, lowest := range map[int32]int32{0: 5, 5: 100} {
+		members := []*preemption.Pod{{Name: "train-0", Priority: lowest, Requests: cpu}, {Name: "train-1", Priority: 100}}
+		r, err := simulate.Run(t.Context(), simulate.World{
+			Cluster: fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n", Allocatable: cpu}}}),
+			Pending: append(members, &preemption.Pod{Name: "ci", Priority: 10, Requests: cpu}),
+			Gangs:   []*preemption.Gang{{Name: "train", Priority: stated, Members: members}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if started := story(r, simulate.Placed); len(started) != 1 || !strings.Contains(started[0], "ci") {
+			t.Errorf("with a stated priority of %d: %q; want only ci to start", stated, started)
+		}
 	}
 }
 

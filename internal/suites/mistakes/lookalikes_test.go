@@ -1,6 +1,7 @@
 package mistakes_test
 
 import (
+	"context"
 	"fmt"
 	"reflect"
 	"testing"
@@ -253,4 +254,88 @@ func TestRelocationToANodeWithoutPodCount(t *testing.T) {
 			s.Errorf("the moves are %v, want one", plan.Moves)
 		}
 	})
+}
+
+func TestGroupWithoutNamespaceBesidePodsWithoutOne(t *testing.T) {
+	beside := func(group string) func(*scene) {
+		return func(s *scene) {
+			s.load(training(&preemption.PodGroup{Name: "train", DisruptionMode: preemption.DisruptAll}))
+			s.ok(s.AddPod(pod("other", "", 100, 4, func(p *preemption.Pod) { p.Namespace, p.Group = "", group })))
+			s.evicts(s.decide(respectful, urgent()).Delete, "train-0")
+		}
+	}
+	play(t, beside("train"))
+	refuses(t, "give the group the Namespace of its pods", beside("another"))
+	refuses(t, "give the group the Namespace of its pods", beside(""))
+}
+
+func TestAsKubeSchedulerAcceptsAPDBWithoutNamespaceAndAnyFilters(t *testing.T) {
+	play(t, func(s *scene) {
+		state := guarded(pdb("db", 0))
+		state.AsKubeScheduler, state.DisruptionBudgets[0].Namespace = true, ""
+		s.load(state)
+		s.evicts(s.decide(preemption.Evaluator{}, urgent()).Delete, "db")
+		s.fits(s.decide(preemption.Evaluator{Filters: list(preemption.NodeSelector())}, urgent()).Outcome, true)
+	})
+}
+
+func TestFiltersOfNodesAlone(t *testing.T) {
+	e := preemption.Evaluator{Filters: list(preemption.All(preemption.NodeSelector()))}
+	decide := func(s *scene) {
+		s.load(preemption.ClusterState{Nodes: nodes("a")})
+		s.fits(s.decide(e, urgent()).Outcome, true)
+	}
+	refuses(t, "none of the Filters reads a node's pods", decide)
+	e.Extenders = list(preemption.Extender{Name: "counts the pods",
+		Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+			return all, nil
+		},
+	})
+	play(t, decide)
+}
+
+func TestOnlyTheVictimItselfStaysMarked(t *testing.T) {
+	for name, change := range map[string]func(*preemption.Pod){
+		"another pod":  func(p *preemption.Pod) { p.UID = "another" },
+		"another node": func(p *preemption.Pod) { p.NodeName = "b" },
+	} {
+		play(t, func(s *scene) {
+			s.evictedOld()
+			s.ok(s.UpdatePod(pod("old", "a", 100, 4, change, func(p *preemption.Pod) { p.Termination = preemption.TerminatingOther })))
+			if got := s.Pod("shop", "old").Termination; got != preemption.TerminatingOther {
+				s.Errorf("%s: the termination is %v", name, got)
+			}
+		})
+	}
+}
+
+func TestGangWhoseLowestMemberIsBelowAVictim(t *testing.T) {
+	high, low := pod("train-0", "", 800, 2), pod("train-1", "", 50, 2)
+	decide := func(e preemption.Evaluator, members ...*preemption.Pod) func(*scene) {
+		return func(s *scene) {
+			s.load(preemption.ClusterState{Nodes: nodes("a"), Pods: list(pod("ci-0", "a", 100, 4))})
+			r, err := e.PreemptGroup(ctx, s.Cluster, &preemption.Gang{Namespace: "shop", Name: "train", Priority: 800, Members: members}, nil)
+			s.ok(err)
+			s.evicts(r.Delete, "ci-0")
+		}
+	}
+	refuses(t, "its member shop/train-1 only 50", decide(respectful, high, low))
+	refuses(t, "its member shop/train-1 only 50", decide(respectful, low, high))
+	anybody := func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool { return true }
+	play(t, decide(preemption.Evaluator{AnyPriority: true, Eligible: anybody}, high, low))
+}
+
+func TestVictimsThatMayHaveAPriorityOfZero(t *testing.T) {
+	for _, change := range list(
+		func(c *preemption.NodeCase) { c.Victims[0].Group = "batch" },
+		func(c *preemption.NodeCase) {
+			c.Victims[0].Pods, c.Victims[0].Nodes, c.Victims = append(c.Victims[0].Pods, c.Victims[1].Pods...), list(c.Node, c.Node), c.Victims[:1]
+		},
+	) {
+		play(t, func(s *scene) {
+			state := preemption.ClusterState{Nodes: nodes("a"), Pods: list(pod("ci-0", "a", 100, 2), pod("ci-1", "a", 100, 2))}
+			chosen := s.choose(urgent(), state, enough, func(c *preemption.NodeCase) { c.Victims[0].Priority = 0; change(c) })
+			s.evicts(chosen.Pods(), "ci-0", "ci-1")
+		})
+	}
 }
