@@ -20,6 +20,7 @@ func FuzzSelector(f *testing.F) {
 	f.Add("app", "", "In", "tier", "", "tier=x")
 	f.Add("-bad", "worse-", "Like", "a/b/c", "é", "=")
 	f.Add("Example.com/app", "x", "In", "example..com/app", ",", "x")
+	f.Add("app", "shop/db", "NotIn", "tier", " ", "app=shop/db")
 	f.Fuzz(func(t *testing.T, key, value, operator, requirement, values, labels string) {
 		s := &preemption.Selector{}
 		if key != "" {
@@ -41,7 +42,8 @@ func FuzzSelector(f *testing.F) {
 		if err := s.Validate(); (err == nil) != valid {
 			t.Errorf("Validate(%+v) = %v, want valid: %v", s, err, valid)
 		}
-		if got, want := s.Matches(set), valid && naive.Matches(s, set); got != want {
+		evaluable := requirement == "" || naiveOperator(r)
+		if got, want := s.Matches(set), evaluable && naive.Matches(s, set); got != want {
 			t.Errorf("Matches(%q) = %v, want %v, for %+v", set, got, want, s)
 		}
 	})
@@ -53,11 +55,15 @@ func naiveRequirement(r preemption.Requirement) bool {
 			return false
 		}
 	}
+	return naiveKey(r.Key) && naiveOperator(r)
+}
+
+func naiveOperator(r preemption.Requirement) bool {
 	switch r.Operator {
 	case preemption.SelectorIn, preemption.SelectorNotIn:
-		return naiveKey(r.Key) && len(r.Values) > 0
+		return len(r.Values) > 0
 	case preemption.SelectorExists, preemption.SelectorDoesNotExist:
-		return naiveKey(r.Key) && len(r.Values) == 0
+		return len(r.Values) == 0
 	}
 	return false
 }
