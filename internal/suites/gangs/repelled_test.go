@@ -87,6 +87,7 @@ func TestFarVictimsChangeNoPlanOfKubeSchedulersMethod(t *testing.T) {
 		if x.state.Queues != nil || x.evaluator.Budgets == preemption.BudgetsRespected {
 			continue // other attempts have a say there
 		}
+		x.state.AsKubeScheduler = true
 		c := x.cluster(t)
 		got := x.decide(t, c, nil)
 		x.addFilter(opaque{idleFilter})
