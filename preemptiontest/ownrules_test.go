@@ -172,3 +172,20 @@ func wantError(t *testing.T, err error, want string) {
 		t.Errorf("the check says %v, want %q", err, want)
 	}
 }
+
+func TestChecksReadAMissingPodLimitAsTheClusterDoes(t *testing.T) {
+	for _, asKubeScheduler := range []bool{false, true} {
+		state := fullNodes(t, "a 0 2")
+		state.Release, state.AsKubeScheduler = preemption.ReleaseNewest, asKubeScheduler
+		delete(state.Nodes[0].Allocatable, preemption.PodCount)
+		c, p := fixture.NewCluster(t, state), urgent()
+		g := &preemption.Gang{Name: "gang", Priority: p.Priority, Members: []*preemption.Pod{p}}
+		r, err := new(preemption.Evaluator).PreemptGroup(t.Context(), c, g, preemption.BestPlacement{})
+		if err == nil {
+			err = preemptiontest.CheckGang(c, r, preemptiontest.Settings{Most: 4})
+		}
+		if err != nil || (r.Outcome == preemption.OutcomeUnhelpful) != asKubeScheduler {
+			t.Errorf("with AsKubeScheduler %t: %+v, %v", asKubeScheduler, r, err)
+		}
+	}
+}

@@ -27,6 +27,9 @@ func (o overlay) NominatedTo(node string) []*preemption.Pod {
 	return slices.DeleteFunc(slices.Clone(o.View.NominatedTo(node)), func(p *preemption.Pod) bool { return o.bound[p] })
 }
 
+// DerivedFrom lets NodeResources ask the cluster how many pods a node takes that does not say.
+func (o overlay) DerivedFrom() preemption.View { return o.View }
+
 // Release and NamespaceLabels pass on what the view knows.
 func (o overlay) Release() preemption.Release {
 	if v, ok := o.View.(preemption.ReleaseView); ok {
