@@ -338,7 +338,16 @@ func TestConstraintsInDecisions(t *testing.T) {
 				t.Fatalf("Preempt: %s\nExamine: %s", got, want)
 			}
 			if r.Outcome == preemption.OutcomePreempt {
-				if why := w.naiveRejection(p, r.Node, slices.Concat(r.Delete, r.Terminating)); why != "" {
+				later, removed := *w, slices.Concat(r.Delete, r.Terminating)
+				// Only kube-scheduler's reprieve subtracts pods that a spread never counted. Other plans must hold once the victims are gone.
+				if !w.State().AsKubeScheduler || e.Victims == preemption.VictimsBest {
+					later.Cluster = w.Clone()
+					for _, v := range removed {
+						w.must(later.RemovePod(v.Namespace, v.Name))
+					}
+					removed = nil
+				}
+				if why := later.naiveRejection(p, r.Node, removed); why != "" {
 					t.Fatalf("%s: %s", replay.Summary(r), why)
 				}
 			}
