@@ -32,7 +32,7 @@ func TestFittingProperty(t *testing.T) {
 			}
 			got = append(got, n.Name)
 		}
-		want := w.nominatedFirst(w.decide().FitNodes)
+		want := w.nominatedFirst(w.besideNomineesFirst(w.decide().FitNodes))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("nodes that fit (-want +got):\n%s", diff)
 		}
@@ -64,7 +64,7 @@ func TestFitsAfterTerminationProperty(t *testing.T) {
 		outcomes[r.Outcome]++
 		stays := func(p *preemption.Pod) bool { return p.NodeName == "" || p.Termination == preemption.NotTerminating }
 		var want, later []string
-		want = w.nominatedFirst(w.decide().FitNodes)
+		want = w.nominatedFirst(w.besideNomineesFirst(w.decide().FitNodes))
 		for _, n := range w.Nodes {
 			known := false
 			if w.statuses != nil {
