@@ -76,7 +76,9 @@ func TestCommitGroupProperty(t *testing.T) {
 		if err := c.CommitGroup(r); err != nil {
 			t.Fatalf("commit: %v", err)
 		}
-		want := evicted(s.ClusterState, r.Delete, r.ClearNominations)
+		// A member that the plan leaves out loses its nomination, but a cluster that lacks the member has none to clear.
+		inCluster := func(p *preemption.Pod) bool { return !slices.Contains(g.Members, p) || slices.Contains(s.Pods, p) }
+		want := evicted(s.ClusterState, r.Delete, naive.Filtered(r.ClearNominations, inCluster))
 		for _, a := range r.Assignments {
 			switch {
 			case r.Nomination == preemption.SetNomination && a.Node != nil:
@@ -100,7 +102,7 @@ func TestCommitGroupProperty(t *testing.T) {
 // committed is the state after a decision, written down.
 func committed(s preemption.ClusterState, r *preemption.Result) preemption.ClusterState {
 	s = evicted(s, r.Delete, r.ClearNominations)
-	if (naive.Case{ClusterState: s}).Before("1.35") { // victims that are terminating are marked too
+	if (naive.Case{ClusterState: s}).VictimsBefore("1.35") { // victims that are terminating are marked too
 		for _, p := range r.Terminating {
 			marked := *p
 			marked.Termination = preemption.TerminatingByPreemption
