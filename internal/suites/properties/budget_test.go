@@ -26,7 +26,8 @@ func forEachCandidate(t *testing.T, f func(t *rapid.T, w twin, r *preemption.Nod
 }
 
 // The violations of a candidate are those of its victims, counted among all that
-// were removed at first, the most important charged first.
+// were removed at first, the most important charged first. The library's own rules
+// charge only the victims.
 func TestViolationsProperty(t *testing.T) {
 	t.Parallel()
 	forEachCandidate(t, func(t *rapid.T, w twin, r *preemption.NodeReport) {
@@ -36,6 +37,9 @@ func TestViolationsProperty(t *testing.T) {
 			if slices.Contains(r.Candidate.Victims, removed[i]) {
 				want += n
 			}
+		}
+		if !w.AsKubeScheduler {
+			want = w.exactly(r.Candidate.Victims)
 		}
 		if r.Candidate.Violations != want {
 			t.Fatalf("node %s: %v violate budgets %d times, want %d", r.Node.Name, r.Candidate.Victims, r.Candidate.Violations, want)
