@@ -71,6 +71,7 @@ type ledgerOfUpdates struct {
 	cluster    *preemption.Cluster
 	state      preemption.ClusterState
 	nominated  map[*preemption.Pod]string // by Nominate, in place of what the pod says
+	marked     []*preemption.Pod          // updated victims, of which the cluster has made its own copies
 	preemptors []*preemption.Pod
 	failed     bool // the last update
 	originals  []original
@@ -261,6 +262,14 @@ func (m *ledgerOfUpdates) updatePod(t *rapid.T) {
 // replacePod keeps the place of a pod that stays where it is.
 func (m *ledgerOfUpdates) replacePod(i int, p *preemption.Pod) {
 	old := m.state.Pods[i]
+	// By the library's own rules a victim stays one when its deletion is reported.
+	if !m.state.AsKubeScheduler && old.Termination == preemption.TerminatingByPreemption && isDeleted(p) &&
+		sameIncarnation(old, p) && old.NodeName != "" && old.NodeName == p.NodeName {
+		victim := *p
+		victim.Termination = preemption.TerminatingByPreemption
+		p = &victim
+		m.marked = append(m.marked, p)
+	}
 	// What Nominate said holds as long as the pod itself says the same.
 	if said, ok := m.nominated[old]; ok && sameIncarnation(old, p) && old.NodeName == "" && p.NodeName == "" && old.NominatedNode == p.NominatedNode {
 		m.nominated[p] = said
@@ -509,6 +518,14 @@ func (m *ledgerOfUpdates) check(t *rapid.T) {
 			q.NominatedNode = node
 			state.Pods[i] = &q
 			original[&q] = p
+		}
+	}
+	for _, p := range m.marked {
+		if held := m.cluster.Pod(p.Namespace, p.Name); slices.Contains(state.Pods, p) {
+			if diff := cmp.Diff(p, held); diff != "" {
+				t.Fatalf("updated victim (-want +got):\n%s", diff)
+			}
+			original[held] = p
 		}
 	}
 	fresh := newCluster(t, state)
