@@ -2,6 +2,8 @@ package properties
 
 import (
 	"errors"
+	"slices"
+	"strings"
 	"testing"
 
 	"example.com/preemption"
@@ -94,13 +96,15 @@ func failures(x *preemption.Examination, err error) map[string]bool {
 	return failed
 }
 
-// drawPolicy puts filters and criteria of the caller's own into the evaluator.
-func drawPolicy(t *rapid.T, e *preemption.Evaluator) {
+// drawPolicy puts filters and criteria of the caller's own into the evaluator. It reports whether one of them judges or
+// orders sets of victims.
+func drawPolicy(t *rapid.T, e *preemption.Evaluator) (hooked bool) {
 	if draw.OneIn(t, 2, "own filters") {
 		e.Filters = []preemption.Filter{}
 		for _, f := range rapid.Permutation(append(preemption.DefaultFilters(), preemption.FilterFunc(apart), atMost{3}, flaky{"n1"})).Draw(t, "filters") {
 			if f.Name() == "NodeResourcesFit" || draw.OneIn(t, 2, f.Name()) {
 				e.Filters = append(e.Filters, f)
+				hooked = hooked || !slices.ContainsFunc(preemption.DefaultFilters(), func(d preemption.Filter) bool { return d.Name() == f.Name() })
 			}
 		}
 		if draw.OneIn(t, 3, "nested") {
@@ -113,6 +117,7 @@ func drawPolicy(t *rapid.T, e *preemption.Evaluator) {
 	if draw.OneIn(t, 4, "own orders") {
 		e.Orders = rapid.Permutation(preemption.DefaultOrders()).Draw(t, "orders")
 	}
+	return hooked || e.Compare != nil
 }
 
 // apart refuses nodes with a pod of the app x. It is not told to be monotone.
@@ -207,14 +212,14 @@ func TestComposedProperty(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := draw.Case(t)
 		e, w := drawEvaluator(t, s)
-		drawPolicy(t, e)
+		hooked := drawPolicy(t, e)
 		if e.Filters == nil {
 			e.Filters = preemption.DefaultFilters()
 		}
 		c := newCluster(t, s.ClusterState)
 		x, err := e.Examine(t.Context(), c, s.Preemptor)
 		needDecision(t, e, err)
-		groups := preemption.NewGroups(s.PodGroups, s.CompositePodGroups)
+		groups := groupsOf(s, c)
 		prepared, err := preemption.All(e.Filters...).Prepare(s.Preemptor, c)
 		if err != nil {
 			t.Fatal(err)
@@ -224,29 +229,84 @@ func TestComposedProperty(t *testing.T) {
 			if !report.Examined {
 				continue
 			}
-			run, err := prepared.Begin(report.Node)
-			if err != nil {
+			if _, err := prepared.Begin(report.Node); err != nil {
 				continue // the flaky one, on its node
 			}
-			selection, err := preemption.SelectVictimsOnNode(preemption.NodeCase{
-				Preemptor: s.Preemptor, Node: report.Node, DryRun: run, Nominated: w.NominatedTo(report.Node),
-				Victims: s.Release.Victims(report.Node, c, groups), Budgets: s.DisruptionBudgets,
-				Release: s.Release, Eligible: e.Eligible, Compare: e.Compare,
-			})
+			victims := s.Release.Victims(report.Node, c, groups)
+			// After a revision, a node's report can come from a search that was offered fewer victims.
+			spared := strings.HasPrefix(x.DecidedBy, "sparing")
+			shared := strings.Contains(x.DecidedBy, "sharing") && report.Node == x.Node
+			if !s.AsKubeScheduler && (spared || shared) {
+				victims = naive.Filtered(victims, func(v *preemption.Victim) bool {
+					return slices.ContainsFunc(report.Removed, func(o *preemption.Victim) bool { return o.Pods[0] == v.Pods[0] })
+				})
+			}
+			nodeCase := func() preemption.NodeCase {
+				run, err := prepared.Begin(report.Node)
+				if err != nil {
+					t.Fatal(err)
+				}
+				return preemption.NodeCase{
+					Preemptor: s.Preemptor, Node: report.Node, DryRun: run, Nominated: w.heldOn(report.Node),
+					Victims: victims, Budgets: s.DisruptionBudgets,
+					Release: s.ForVictims(), Eligible: e.Eligible, Compare: e.Compare,
+				}
+			}
+			selections, err := w.composed(nodeCase, hooked, e.Orders)
 			if err != nil {
 				t.Fatal(err)
 			}
+			selection := selections[0]
 			got := preemption.Selection{Status: report.Status}
 			if report.Candidate != nil {
 				got = preemption.Selection{Victims: report.Candidate.Victims, Violations: report.Candidate.Violations}
 			} else if report.Err != nil || selection.Status.Fits() {
 				continue // fits with nothing evicted: the evaluator's affair
 			}
-			if diff := cmp.Diff(selection, got, sameVictims); diff != "" {
-				t.Fatalf("node %s (-composed +evaluator):\n%s", report.Node.Name, diff)
+			if spared && slices.Equal(got.Status.Reasons, tooFewSpares) && !selection.Status.Fits() {
+				continue // the composed search has found no victims either
+			}
+			if !slices.ContainsFunc(selections, func(s preemption.Selection) bool { return cmp.Equal(s, got, sameVictims) }) {
+				t.Fatalf("node %s (-composed +evaluator):\n%s", report.Node.Name, cmp.Diff(selection, got, sameVictims))
 			}
 		}
 	})
+}
+
+var tooFewSpares = []string{"node(s) had too few spare replicas"}
+
+// composed returns what the evaluator may select on a node. By the library's own rules that is the best victims. With a
+// hook it is the reprieve's, unless a PDB may have misled that.
+func (w twin) composed(nodeCase func() preemption.NodeCase, hooked bool, orders []preemption.Order) ([]preemption.Selection, error) {
+	c := nodeCase()
+	if w.AsKubeScheduler {
+		reprieve, err := preemption.SelectVictimsOnNode(c)
+		return []preemption.Selection{reprieve}, err
+	}
+	c.BudgetPolicy = preemption.BudgetsExact
+	reprieve, err := preemption.SelectVictimsOnNode(c)
+	best, errBest := preemption.SelectBestVictimsOnNode(nodeCase(), orders...)
+	best.Exact, err = false, errors.Join(err, errBest) // a report does not say it
+	aboveLowest := func(v *preemption.Victim) bool {
+		return slices.ContainsFunc(c.Victims, func(o *preemption.Victim) bool { return o.Priority < v.Priority })
+	}
+	switch {
+	case !hooked || reprieve.Violations > 0:
+		return []preemption.Selection{best}, err
+	case len(c.Budgets) > 0 && slices.ContainsFunc(reprieve.Victims, aboveLowest):
+		return []preemption.Selection{reprieve, best}, err
+	}
+	return []preemption.Selection{reprieve}, err
+}
+
+// heldOn returns the nominees of a node, at the priorities with which they hold their room.
+func (w twin) heldOn(n *preemption.Node) (held []*preemption.Pod) {
+	for _, p := range w.NominatedTo(n) {
+		raised := *p
+		raised.Priority = w.HoldsAt(p)
+		held = append(held, &raised)
+	}
+	return held
 }
 
 // Release.Victims finds the units of the twin, on every node.
