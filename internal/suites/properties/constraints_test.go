@@ -339,13 +339,20 @@ func TestConstraintsInDecisions(t *testing.T) {
 			}
 			if r.Outcome == preemption.OutcomePreempt {
 				later, removed := *w, slices.Concat(r.Delete, r.Terminating)
-				// Only kube-scheduler's reprieve subtracts pods that a spread never counted. Other plans must hold once the victims are gone.
+				// Only kube-scheduler's reprieve subtracts pods that a spread never counted. Other plans must hold
+				// once the victims are gone.
 				if !w.State().AsKubeScheduler || e.Victims == preemption.VictimsBest {
 					later.Cluster = w.Clone()
 					for _, v := range removed {
 						w.must(later.RemovePod(v.Namespace, v.Name))
 					}
 					removed = nil
+					// The plan may count on nominated siblings, and then holds once they have started.
+					for _, o := range e.CountedNominees(t.Context(), w.Cluster, p) {
+						started := o.Clone()
+						started.NodeName = nominationIn(w.Cluster, o)
+						w.must(later.UpdatePod(started))
+					}
 				}
 				if why := later.naiveRejection(p, r.Node, removed); why != "" {
 					t.Fatalf("%s: %s", replay.Summary(r), why)
