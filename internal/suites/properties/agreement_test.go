@@ -104,7 +104,8 @@ func drawPolicy(t *rapid.T, e *preemption.Evaluator) (hooked bool) {
 		for _, f := range rapid.Permutation(append(preemption.DefaultFilters(), preemption.FilterFunc(apart), atMost{3}, flaky{"n1"})).Draw(t, "filters") {
 			if f.Name() == "NodeResourcesFit" || draw.OneIn(t, 2, f.Name()) {
 				e.Filters = append(e.Filters, f)
-				hooked = hooked || !slices.ContainsFunc(preemption.DefaultFilters(), func(d preemption.Filter) bool { return d.Name() == f.Name() })
+				same := func(d preemption.Filter) bool { return d.Name() == f.Name() }
+				hooked = hooked || !slices.ContainsFunc(preemption.DefaultFilters(), same)
 			}
 		}
 		if draw.OneIn(t, 3, "nested") {
