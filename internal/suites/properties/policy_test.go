@@ -274,6 +274,28 @@ func TestGangPolicyProperty(t *testing.T) {
 	})
 }
 
+// A terminating pod that its PDB does not list as disrupted counts as a violation, also in a search that spares a last replica.
+func TestGangCountsATerminatingVictimExactly(t *testing.T) {
+	t.Parallel()
+	cpu := preemption.Resources{preemption.CPU: 1}
+	c := newCluster(t, preemption.ClusterState{
+		Nodes: []*preemption.Node{{Name: "n", Allocatable: preemption.Resources{preemption.CPU: 2}}},
+		Pods: []*preemption.Pod{
+			{Namespace: "team", Name: "leaving", NodeName: "n", Requests: cpu, Termination: preemption.TerminatingByPreemption},
+			{Namespace: "other", Name: "alone", NodeName: "n", Requests: cpu},
+		},
+		DisruptionBudgets: []*preemption.PodDisruptionBudget{{Namespace: "team", Name: "all", Selector: &preemption.Selector{}}},
+	})
+	g := gangOf(&preemption.Pod{Namespace: "team", Name: "member", Priority: 10, Requests: cpu}, 1)
+	r, err := (&preemption.Evaluator{Budgets: preemption.BudgetsExact}).PreemptGroup(t.Context(), c, g, preemption.GivenPlacement{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := (twin{Case: naive.Case{ClusterState: c.State()}}).exactly(r.Victims); len(r.Victims) != 1 || r.Violations != want {
+		t.Errorf("%v: %d violations, want one victim and %d", r.Victims, r.Violations, want)
+	}
+}
+
 func gangOf(p *preemption.Pod, members int) *preemption.Gang {
 	g := &preemption.Gang{Namespace: p.Namespace, Name: "gang", Priority: p.Priority}
 	for i := range members {
