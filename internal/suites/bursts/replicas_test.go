@@ -280,13 +280,16 @@ func TestWhyANodeIsNoCandidateOfTheSecondDecision(t *testing.T) {
 	}
 }
 
-// The second decision has a sample of its own. In the first cluster it goes past cart. In the second it ends on node-0,
-// whose PDB is no longer charged for cart, and so says nothing of checkout.
+// The second decision has a sample of its own. In the first cluster it goes past cart, which it spares. In the second it ends
+// on node-0, whose PDB is no longer charged for cart, and so says nothing of checkout. In the third it passes a critical pod.
 func TestSecondDecisionReportsItsOwnSample(t *testing.T) {
 	longer, shorter := fullNodes("checkout", "cart", "web-1", "web-2"), fullNodes("cart, web-1", "checkout", "web-0 critical")
 	protect(&shorter, "web", 1)
 	shorter.Pods[0].Labels, shorter.Pods[0].Requests[preemption.CPU], shorter.Pods[1].Requests[preemption.CPU] = shorter.Pods[1].Labels, 200, 1000
-	for state, want := range map[*preemption.ClusterState]string{&longer: "true No preemption victims", &shorter: "false Insufficient cpu"} {
+	critical := fullNodes("checkout", "db critical", "web-1", "web-2")
+	for state, want := range map[*preemption.ClusterState]string{
+		&longer: "true node(s) had too few spare replicas", &shorter: "false Insufficient cpu", &critical: "true No preemption victims",
+	} {
 		e := preemption.Evaluator{SpareLastReplicas: true, Sampling: &preemption.Sampling{Min: 1}}
 		x, err := e.Examine(t.Context(), fixture.NewCluster(t, *state), urgent(0, 600))
 		check(t, err)
