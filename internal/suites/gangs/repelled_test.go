@@ -78,7 +78,8 @@ func TestRepelledPodsMatterOnlyInTheirDomain(t *testing.T) {
 	}
 }
 
-// Beside a filter that may read any node, each dry run hears of every victim.
+// Beside a filter that may read any node, each dry run hears of every victim. Half of the clusters have the default rules.
+// BestPlacement searches in another way beside such a filter, so it may find another plan.
 func TestFarVictimsChangeNoPlanOfKubeSchedulersMethod(t *testing.T) {
 	for seed := range uint64(size.Of(1000, 10000)) {
 		r := rand.New(rand.NewPCG(seed, 12))
@@ -87,11 +88,11 @@ func TestFarVictimsChangeNoPlanOfKubeSchedulersMethod(t *testing.T) {
 		if x.state.Queues != nil || x.evaluator.Budgets == preemption.BudgetsRespected {
 			continue // other attempts have a say there
 		}
-		x.state.AsKubeScheduler = true
 		c := x.cluster(t)
-		got := x.decide(t, c, nil)
+		got := x.decide(t, c, preemption.GivenPlacement{})
 		x.addFilter(opaque{idleFilter})
-		if want := x.decide(t, c, nil); !slices.Equal(slices.Sorted(slices.Values(names(got.Delete))), slices.Sorted(slices.Values(names(want.Delete)))) {
+		want := x.decide(t, c, preemption.GivenPlacement{})
+		if !slices.Equal(slices.Sorted(slices.Values(names(got.Delete))), slices.Sorted(slices.Values(names(want.Delete)))) {
 			t.Errorf("seed %d: %v is evicted, want %v", seed, got.Delete, want.Delete)
 		}
 	}
