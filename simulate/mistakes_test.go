@@ -10,12 +10,11 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// Both replicas of web have to go, and their PDB keeps one. The world has no Budget of its own.
+// Both replicas of web have to go, and their PDB in the cluster keeps one. A limit in the world's Budget replaces that.
 func TestTheMinAvailableOfTheClustersPDBIsJudged(t *testing.T) {
 	web := map[string]string{"app": "web"}
-	state := preemption.ClusterState{DisruptionBudgets: []*preemption.PodDisruptionBudget{
-		{Name: "web", Selector: &preemption.Selector{MatchLabels: web}, MinAvailable: &preemption.Amount{Value: 1}},
-	}}
+	pdb := &preemption.PodDisruptionBudget{Name: "web", Selector: &preemption.Selector{MatchLabels: web}, MinAvailable: &preemption.Amount{Value: 1}}
+	state := preemption.ClusterState{DisruptionBudgets: []*preemption.PodDisruptionBudget{pdb}}
 	var pending []*preemption.Pod
 	for i := range 2 {
 		node, cpu := fmt.Sprint("n", i), preemption.Resources{preemption.CPU: 1}
@@ -23,12 +22,30 @@ func TestTheMinAvailableOfTheClustersPDBIsJudged(t *testing.T) {
 		state.Pods = append(state.Pods, &preemption.Pod{Name: fmt.Sprint("web-", i), NodeName: node, Labels: web, Requests: cpu})
 		pending = append(pending, &preemption.Pod{Name: fmt.Sprint("urgent-", i), Priority: 1, Requests: cpu})
 	}
-	r, err := simulate.Run(t.Context(), simulate.World{Cluster: fixture.NewCluster(t, state), Pending: pending})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(r.Violations) != 1 || len(r.Broken) != 1 || r.Broken[0].Shortfall != 1 {
-		t.Errorf("the violations are %v and the broken PDBs %+v, want one that lacks one pod", r.Violations, r.Broken)
+	two := &preemption.Amount{Value: 2}
+	for name, row := range map[string]struct {
+		budgets []simulate.Budget
+		lacking int
+	}{
+		"no Budget":                {nil, 1},
+		"a Budget without a limit": {[]simulate.Budget{{PodDisruptionBudget: pdb}}, 1},
+		"both have to stay":        {[]simulate.Budget{{PodDisruptionBudget: pdb, MinAvailable: two}}, 2},
+		"both may go":              {[]simulate.Budget{{PodDisruptionBudget: pdb, MaxUnavailable: two, Expected: 2}}, 0},
+	} {
+		w, lacking, seen := simulate.World{Cluster: fixture.NewCluster(t, state), Pending: pending, Budgets: row.budgets}, 0, 0
+		w.Hooks.Decided = func(d simulate.Decision) error {
+			if len(d.Result.Delete) > 0 {
+				seen += d.Result.Violations
+			}
+			return nil
+		}
+		r := mustRun(t, w)
+		for _, b := range r.Broken {
+			lacking += b.Shortfall
+		}
+		if len(r.Violations) != row.lacking || lacking != row.lacking || seen != row.lacking {
+			t.Errorf("%s: the violations are %v, of which the scheduler saw %d, and %d pods lack; want %d", name, r.Violations, seen, lacking, row.lacking)
+		}
 	}
 }
 

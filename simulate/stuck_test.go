@@ -72,3 +72,22 @@ func TestAFixedTimeMakesNoHealthyVictimStuck(t *testing.T) {
 	w.Departures = []simulate.Departure{{At: 30 * time.Second, Name: "tiny"}}
 	wantStartOn(t, w, "first")
 }
+
+// The pod evicts two pods, of which one hangs. A departure makes it decide again before they are due.
+func TestSpareStuckSeesEachVictimAfterAnEarlyCycle(t *testing.T) {
+	for _, hanging := range []string{"a", "b"} {
+		state := preemption.ClusterState{Pods: []*preemption.Pod{sized("a", "first", 0, 1), sized("b", "first", 0, 1), sized("c", "second", 1, 2)}}
+		for _, name := range []string{"first", "second"} {
+			state.Nodes = append(state.Nodes, &preemption.Node{Name: name, Allocatable: preemption.Resources{preemption.CPU: 2}})
+		}
+		wantStartOn(t, simulate.World{
+			Cluster: fixture.NewCluster(t, state), Now: noon, Pending: []*preemption.Pod{sized("urgent", "", 100, 2)},
+			Arrivals:   []simulate.Arrival{{At: 5 * time.Second, Pod: &preemption.Pod{Name: "tiny"}}},
+			Departures: []simulate.Departure{{At: 10 * time.Second, Name: "tiny"}},
+			Hooks:      simulate.Hooks{Configure: sparingStuck},
+			Condition: func(p *preemption.Pod) simulate.Condition {
+				return map[string]simulate.Condition{hanging: simulate.Stuck}[p.Name]
+			},
+		}, "second")
+	}
+}
