@@ -53,7 +53,7 @@ func TestTheMinAvailableOfTheClustersPDBIsJudged(t *testing.T) {
 func TestAGangIsQueuedByItsLowestMemberOrItsOwnPriority(t *testing.T) {
 	cpu := preemption.Resources{preemption.CPU: 1}
 	for stated, lowest := range map[int32]int32{0: 5, 5: 100} {
-		members := []*preemption.Pod{{Name: "train-0", Priority: lowest, Requests: cpu}, {Name: "train-1", Priority: 100}}
+		members := []*preemption.Pod{{Name: "train-0", Priority: 100}, {Name: "train-1", Priority: lowest, Requests: cpu}}
 		r, err := simulate.Run(t.Context(), simulate.World{
 			Cluster: fixture.NewCluster(t, preemption.ClusterState{Nodes: []*preemption.Node{{Name: "n", Allocatable: cpu}}}),
 			Pending: append(members, &preemption.Pod{Name: "ci", Priority: 10, Requests: cpu}),

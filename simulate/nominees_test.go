@@ -19,13 +19,17 @@ func TestAPodThatCountsNomineesIsTriedAgain(t *testing.T) {
 	first.Labels, second.Labels, web.Labels = app, app, app
 	web.Constraints = &preemption.Constraints{PodAffinity: []preemption.PodAffinityTerm{{TopologyKey: "name", Selector: &preemption.Selector{MatchLabels: app}}}}
 	pods := []*preemption.Pod{deleted(sized("old", "n1", 1, 4)), deleted(sized("older", "n2", 1, 2)), sized("batch", "n2", 2, 2)}
-	w := stuckWorld(t, 2, pods, "old", "older")
-	w.Policy.Evaluator.CountNominees = true
-	enter(&w, false, first, web)
-	w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: second}}
-	want := []string{"5m0s batch is evicted from n2 for web, with 30s to go"}
-	if got := story(mustRun(t, w), simulate.Evicted); !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
+	for _, asKubeScheduler := range []bool{false, true} {
+		w := stuckWorld(t, 2, pods, "old", "older")
+		state := w.Cluster.State()
+		state.AsKubeScheduler, w.Policy.Evaluator.CountNominees = asKubeScheduler, asKubeScheduler
+		w.Cluster = fixture.NewCluster(t, state)
+		enter(&w, false, first, web)
+		w.Arrivals = []simulate.Arrival{{At: time.Minute, Pod: second}}
+		want := []string{"5m0s batch is evicted from n2 for web, with 30s to go"}
+		if got := story(mustRun(t, w), simulate.Evicted); !slices.Equal(got, want) {
+			t.Errorf("AsKubeScheduler is %t: %q, want %q", asKubeScheduler, got, want)
+		}
 	}
 }
 
