@@ -33,9 +33,13 @@ func (s *Simulation) repeats() bool {
 	}
 	a := &s.anchor
 	if a.sum == s.sum && len(s.preemptions) > a.evictions && a.power > 0 && a.state == s.state() {
-		s.end = Repeats
-		s.round = &Cycle{From: a.at, Period: s.now - a.at, from: a.evictions}
-		return true
+		evicts := slices.ContainsFunc(s.preemptions[a.evictions:], func(p Preemption) bool { return len(p.Victims) > 0 })
+		if evicts || s.chased {
+			s.end = Repeats
+			s.round = &Cycle{From: a.at, Period: s.now - a.at, from: a.evictions}
+			return true
+		}
+		s.chased, *a = true, anchor{} // only nominations move, and stayIfPossible may end that
 	}
 	if a.steps++; a.steps >= a.power {
 		*a = anchor{sum: s.sum, at: s.now, state: s.state(), evictions: len(s.preemptions), power: max(2*a.power, 1)}

@@ -176,7 +176,7 @@ type Pair struct {
 // plus Period.
 type Cycle struct {
 	From, Period time.Duration
-	// Pods that are evicted in every round, by name, as they came at first.
+	// Pods that are evicted in every round, by name, as they came at first. There are none if only nominations change.
 	Pods []*preemption.Pod
 
 	from int // the first preemption of the round

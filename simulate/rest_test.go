@@ -286,3 +286,15 @@ func TestARetriedWorldSettles(t *testing.T) {
 		}
 	}
 }
+
+// In this world, a pod with affinity has to be in the zone of a nominee, whose spread then counts that pod. So the nominee moves
+// to the other zone, the pod loses its nomination, and the nominee could move back. All the pods that they wait for are stuck.
+func TestNomineesThatCountEachOtherSettle(t *testing.T) {
+	r := play(t, crowdedWorld(t, 84752, jammed))
+	if r.End != simulate.Settled || len(r.restless(t)) > 0 {
+		t.Errorf("%s, and %q would start or evict; want it at rest", r.Ending(), r.restless(t))
+	}
+	if lost := story(r.Report, simulate.Disclaims); len(lost) < 4 {
+		t.Errorf("%q: the nominees do not go round in a circle, so this test needs another world", lost)
+	}
+}

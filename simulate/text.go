@@ -39,7 +39,7 @@ func (r *Report) Ending() string {
 		return fmt.Sprintf("it settles after %v: %s", r.At, counts)
 	case Repeats:
 		return fmt.Sprintf("it never settles: from %v on it repeats every %v, evicting %s; %s up to %v",
-			r.Cycle.From, r.Cycle.Period, r.naming().pods(r.Cycle.Pods), counts, r.At)
+			r.Cycle.From, r.Cycle.Period, cmp.Or(r.naming().pods(r.Cycle.Pods), "nobody"), counts, r.At)
 	}
 	return fmt.Sprintf("cut off at %v: %s", r.At, counts)
 }
