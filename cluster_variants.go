@@ -32,6 +32,7 @@ func (c *Cluster) forContrast() *Cluster {
 	k.engine.table.SetChargeAll(chargesAll)
 	k.readSelectorsBy(c.release.selectors(), disputed)
 	k.followMode()
+	k.setStuckPodsApart()
 	return k
 }
 
