@@ -9,9 +9,6 @@ import (
 // refuses a decision that would evict the pods for which such an object was evidently meant.
 
 func (c *Cluster) checkNamespaces(evicted []*Pod) error {
-	if !c.follows(mistakesAreRefused) {
-		return nil
-	}
 	for _, p := range evicted {
 		if group, lost := c.groupWithoutNamespace(p); lost {
 			return fmt.Errorf("preemption: pod %s would be evicted: it belongs to %s %s, but that has no namespace, and so protects nobody: "+

@@ -53,7 +53,7 @@ func (f *fastSearch) mayWinWith(node int, ref int32, least score.Score) bool {
 	}
 	group := f.cluster.victimIn(f.cluster.engine.units[^ref])
 	facts := f.groups.facts.of(group, f.readFacts)
-	if facts.harm == depletesDamaged || f.Budgets == BudgetsRespected && least.Violations > 0 {
+	if facts.harm == depletesDamaged || f.respectsPDBs() && least.Violations > 0 {
 		return false
 	}
 	least.Pinned += facts.pinned

@@ -88,7 +88,7 @@ func (c *Cluster) strictestEvaluatorOf(r *Result) Evaluator {
 // keepsLimits reports whether a turn alone frees what the limits need. Later turns would evict nobody for a limit,
 // because a queue may stay as far over it as it is, nominees included.
 func (e *Evaluator) keepsLimits(c *Cluster, turn *Result) bool {
-	t := e.newTenancy(context.Background(), c, gangOfOne(turn.Preemptor))
+	t := e.rulesFor(context.Background(), c, turn.Preemptor).newTenancy(context.Background(), c, gangOfOne(turn.Preemptor))
 	t.request(+1, turn.Preemptor)
 	for _, p := range t.yielding {
 		if !slices.Contains(turn.ClearNominations, p) {
@@ -110,7 +110,7 @@ func (e *Evaluator) allowsNominee(c *Cluster, preemptor *Pod, victims []*Victim,
 	}
 	remaining := *e
 	remaining.Eligible = func(p *Pod, v *Victim, n *Node) bool { return !slices.Contains(gone, v.Pods[0]) && e.Eligible(p, v, n) }
-	t := remaining.newTenancyAt(context.Background(), c, gangOfOne(preemptor), use)
+	t := remaining.rulesFor(context.Background(), c, preemptor).newTenancyAt(context.Background(), c, gangOfOne(preemptor), use)
 	t.plan.Admitted = true // keepsLimits sees to that, and the limits then hold against the replacements
 	t.request(+1, preemptor)
 	return t.checkRulesAndPDBs(victims).Fits()

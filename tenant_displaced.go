@@ -1,9 +1,6 @@
 package preemption
 
-import (
-	"context"
-	"slices"
-)
+import "slices"
 
 // A rollout has deleted a pod, and a lower nominee waits for its room. A higher pod that waits for the same room gets that
 // plan anew in each cycle. So it may clear the nomination only if the two cannot both start there. Otherwise the nominee
@@ -19,10 +16,10 @@ type sharedWait struct {
 	staying   []*Pod // the other bound pods
 }
 
-func (e *Evaluator) newSharedWait(ctx context.Context, c *Cluster, preemptor *Pod, n *Node, newcomers []*Pod) *sharedWait {
-	w := &sharedWait{Evaluator: e, cluster: c, node: n, newcomers: newcomers}
+func (e ruleSet) newSharedWait(c *Cluster, n *Node, newcomers []*Pod) *sharedWait {
+	w := &sharedWait{Evaluator: e.Evaluator, cluster: c, node: n, newcomers: newcomers}
 	for _, p := range c.PodsOn(n) {
-		if p.Termination == NotTerminating || ctx.Err() == nil && isStuck(e.Eligible, preemptor, p, n) {
+		if p.Termination == NotTerminating || e.stuck.has(p, n) {
 			w.staying = append(w.staying, p)
 		} else {
 			w.leaving = append(w.leaving, p)
