@@ -40,6 +40,9 @@ type Objects struct {
 //
 // Left out, as they are by kube-scheduler, are finished pods and pods on nodes
 // that are not there (any more).
+//
+// The state's Now is the API server's time, as far as its stamps on the nodes and pods show it. In a quiet cluster
+// only their managedFields do. Stamps that were in the future when the newest victim was deleted do not count.
 func (o *Objects) State(release preemption.Release) (preemption.ClusterState, error) {
 	s := preemption.ClusterState{Release: release, Queues: slices.Clone(o.Queues)}
 	err := list.Join(list.Nil("node", o.Nodes), list.Nil("pod", o.Pods), list.Nil("disruption budget", o.PodDisruptionBudgets),
@@ -47,6 +50,7 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 	if err != nil {
 		return preemption.ClusterState{}, err
 	}
+	s.Now = timeOf(o.Nodes, o.Pods)
 	converter := Converter{Release: release, Classes: NewPriorityClasses(o.PriorityClasses), Newer: o.Newer}
 	defined := make(map[types.NamespacedName]*preemption.PodGroup)
 	var errs []error

@@ -26,7 +26,10 @@ import (
 // The cluster is always what [Objects.State] makes of the objects as they are by
 // then, in the order in which they came, but for what [preemption.Cluster.Commit],
 // Nominate and [Tracker.Assume] have said of them since, for faulty bound pods, which it keeps, and
-// for its PDBs. An object that is told of again unchanged, as informers do when they resync, changes nothing.
+// for its PDBs and its time. An object that is told of again unchanged, as informers do when they resync, changes nothing.
+//
+// Each [Tracker.Do] tells the cluster the API server's time: its latest stamp on a node or pod, plus the time that has
+// passed since that came. Each new victim sets the time to its own deletion, even if that is earlier.
 //
 // A PDB's status lags behind evictions, so the PDBs in [Tracker.Do] say what they really allow. That is the
 // smaller of the status and the margin of ready pods that are not being evicted. A victim is being evicted
@@ -51,6 +54,7 @@ type Tracker struct {
 	changed chan struct{}
 	kinds   map[reflect.Type]func(key) error // each syncs an object of its kind
 
+	clock     trackedClock
 	converter Converter
 	queueOf   func(*v1.Pod) string
 	hook      PodHook
@@ -113,6 +117,7 @@ func (t *Tracker) Do(f func(*preemption.Cluster)) {
 	defer t.mu.Unlock()
 	t.retry()
 	t.correctBudgets()
+	t.cluster.SetNow(t.clock.read())
 	f(t.cluster)
 }
 
@@ -171,6 +176,7 @@ func (t *Tracker) set(object any) {
 		t.arrived++
 		t.order[k] = t.arrived
 	}
+	t.clock.follow(old, o)
 	t.bind(k, o)
 	t.objects[k] = o
 	t.follow(o, k)

@@ -1,0 +1,139 @@
+package kube_test
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	"example.com/preemption"
+	"example.com/preemption/kube"
+)
+
+// withWrongClocks runs a test on ten replicas of web, with each clock ahead and behind. Two pods have just started.
+func withWrongClocks(t *testing.T, test func(*lab)) {
+	for _, off := range []time.Duration{0, 5 * time.Minute, -5 * time.Minute, 6 * time.Hour, -6 * time.Hour} {
+		for clock, wrong := range map[string]struct {
+			set       func(*lab)
+			corrected bool
+		}{
+			"the kubelets":               {set: func(l *lab) { l.kubelets = off }},
+			"the kubelets until now":     {set: func(l *lab) { l.kubelets = off }, corrected: true},
+			"the API server":             {set: func(l *lab) { l.schedulersServer, l.othersServer = off, off }},
+			"the API server until now":   {set: func(l *lab) { l.schedulersServer, l.othersServer = off, off }, corrected: true},
+			"the scheduler's API server": {set: func(l *lab) { l.schedulersServer = off }},
+			"another API server":         {set: func(l *lab) { l.othersServer = off }},
+		} {
+			inLab(t, fmt.Sprint(clock, " ", off), func(l *lab) {
+				wrong.set(l)
+				l.webs(10)
+				l.node(1, l.pod("Job", "cron-0", 1, 0))
+				l.node(1, l.pod("Job", "cron-1", 1, 0))
+				if wrong.corrected {
+					l.schedulersServer, l.othersServer, l.kubelets = 0, 0, 0
+				}
+				test(l)
+			})
+		}
+	}
+}
+
+func TestAWrongClockCostsNoVictim(t *testing.T) {
+	withWrongClocks(t, func(l *lab) {
+		l.arrive(1, time.Minute)
+		l.want("web-09")
+		l.arrive(2, time.Minute)
+		l.want("web-09", "web-08", "web-07")
+	})
+}
+
+// The victims are due after 30 seconds, and stuck two minutes later. No pod is created or started meanwhile.
+func TestVictimsThatHangAreGivenUp(t *testing.T) {
+	withWrongClocks(t, func(l *lab) {
+		l.hangs["web-09"], l.hangs["web-08"] = true, true
+		l.arrive(2, 150*time.Second)
+		if len(l.evicted) != 2 {
+			l.t.Errorf("the victims are %v before any is stuck", l.evicted)
+		}
+		if l.tracker == nil { // a snapshot shows no time passing until the other server's stamps have caught up with the victims'
+			time.Sleep(max(l.schedulersServer-l.othersServer, 0))
+		}
+		l.play(time.Minute)
+		l.want("web-09", "web-08", "web-07", "web-06")
+	})
+}
+
+// The clock was six hours ahead for a day. The pods of that day keep changing while the victim terminates.
+func TestOldStampsFromTheFutureDoNotCountAgain(t *testing.T) {
+	inLab(t, "many", func(l *lab) {
+		l.webs(10)
+		for i := range 24 {
+			l.node(1, l.pod("Job", fmt.Sprint("cron-", i), 1, time.Duration(i-6)*time.Hour))
+		}
+		l.arrive(1, labStep)
+		for i := 1; i < 5; i++ {
+			l.change(fmt.Sprint("cron-", i), func(p *v1.Pod) { p.Labels["step"] = "2" })
+			l.play(labStep)
+		}
+		l.play(time.Minute)
+		l.want("web-09")
+	})
+}
+
+// Nothing shows that the other API server is ahead until the first victim terminates.
+func TestAClockThatJumpsCostsOneNode(t *testing.T) {
+	for _, jump := range []time.Duration{5 * time.Minute, 6 * time.Hour} {
+		inLab(t, jump.String(), func(l *lab) {
+			l.webs(10)
+			l.arrive(1, labStep)
+			l.othersServer = jump
+			l.play(2 * time.Minute)
+			l.want("web-09", "web-08")
+		})
+	}
+}
+
+// The scheduler starts when a victim has hung for an hour.
+func TestAnOldVictimDoesNotSetTheTime(t *testing.T) {
+	inLab(t, "an hour", func(l *lab) {
+		l.webs(1)
+		l.hangs["web-00"] = true
+		l.arrive(1, labStep)
+		time.Sleep(time.Hour)
+		l.heartbeat()
+		if l.tracker != nil {
+			l.tracker.OnDelete(l.objects.Pods[0])
+			l.tracker.OnAdd(l.objects.Pods[0], true)
+		}
+		l.withCluster(func(c *preemption.Cluster) {
+			if now := c.State().Now; !now.Equal(time.Now()) {
+				l.t.Errorf("the time is %v, want %v", now, time.Now())
+			}
+		})
+	})
+}
+
+func TestATrackersTimeRunsWithoutEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker, err := kube.NewTracker(preemption.Release137)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantAfterAnHour := func(want time.Time) {
+			t.Helper()
+			time.Sleep(time.Hour)
+			tracker.Do(func(c *preemption.Cluster) {
+				if now := c.State().Now; !now.Equal(want) {
+					t.Errorf("the time is %v, want %v", now, want)
+				}
+			})
+		}
+		wantAfterAnHour(time.Time{})
+		n := nodeWith("n")
+		n.CreationTimestamp.Time = time.Date(1990, 1, 1, 12, 0, 0, 0, time.UTC)
+		tracker.OnAdd(n, true)
+		wantAfterAnHour(n.CreationTimestamp.Add(time.Hour))
+	})
+}
