@@ -22,15 +22,16 @@ import (
 // because the scheduler stops seeing a pod once its kubelet reports that it has ended.
 const Overdue = 30 * time.Second
 
-// stuckFrom returns when a terminating pod becomes stuck. Its deletion timestamp is the end of its grace
-// period.
-func stuckFrom(pod *v1.Pod) time.Time { return pod.DeletionTimestamp.Add(Overdue) }
+// stuckFrom returns when a terminating pod becomes stuck.
+func (d *Decider) stuckFrom(pod *v1.Pod, now time.Time) time.Time {
+	return d.deletions.dueAt(pod, now).Add(Overdue)
+}
 
 // stuckPods returns the stuck pods by their UIDs.
 func (d *Decider) stuckPods(now time.Time) map[types.UID]*v1.Pod {
 	stuck := map[types.UID]*v1.Pod{}
 	for _, pod := range d.index.terminating() {
-		if !now.Before(stuckFrom(pod)) {
+		if !now.Before(d.stuckFrom(pod, now)) {
 			stuck[pod.UID] = pod
 		}
 	}
