@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"path"
 	"strings"
 
@@ -39,8 +40,10 @@ func NewReader(config *rest.Config) (*Reader, error) {
 	config.QPS, config.Burst = 50, 300
 	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	config.UserAgent = cmp.Or(config.UserAgent, rest.DefaultKubernetesUserAgent())
+	contents := &dump.Contents{Live: true}
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return clockReader{next, contents} })
 	client, err := rest.UnversionedRESTClientFor(config)
-	return &Reader{Contents: &dump.Contents{Live: true}, client: client}, err
+	return &Reader{Contents: contents, client: client}, err
 }
 
 // Version returns the API server's version, or "" if it does not tell.

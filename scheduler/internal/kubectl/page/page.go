@@ -187,7 +187,7 @@ func criteria(s *situation.Situation, c *preemption.Candidate) []string {
 	}
 	start := "not started"
 	if !earliest.IsZero() {
-		start = duration.HumanDuration(s.Now.Sub(earliest)) + " ago"
+		start = situation.Age(s.Now, earliest) + " ago"
 	}
 	return []string{fmt.Sprint(c.Violations), fmt.Sprint(pods[0].Priority), fmt.Sprint(sum), fmt.Sprint(len(pods)), start}
 }

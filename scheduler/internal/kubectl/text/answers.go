@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/duration"
 
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
 	"example.com/preemption/scheduler/internal/kubectl/history"
+	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
 // History prints who was preempted for whom.
@@ -56,7 +56,7 @@ func (p *Printer) when(t *metav1.Time) string {
 	if t == nil {
 		return "<unknown>"
 	}
-	return duration.HumanDuration(p.Now.Sub(t.Time)) + " ago"
+	return situation.Age(p.Now, t.Time) + " ago"
 }
 
 // past names a preemptor that may be gone.

@@ -1,0 +1,24 @@
+package live
+
+import (
+	"net/http"
+
+	"example.com/preemption/scheduler/internal/kubectl/dump"
+)
+
+// A clockReader notes the Date of each answer, because this machine's clock may differ from the API server's.
+type clockReader struct {
+	next     http.RoundTripper
+	contents *dump.Contents
+}
+
+func (r clockReader) RoundTrip(request *http.Request) (*http.Response, error) {
+	answer, err := r.next.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	if date, err := http.ParseTime(answer.Header.Get("Date")); err == nil {
+		r.contents.ServerTime = date
+	}
+	return answer, nil
+}
