@@ -20,17 +20,24 @@ type hangs struct {
 
 func (s *Situation) findHangs() hangs {
 	h := hangs{victimOn: map[string]bool{}}
-	isNotStuck := preemption.SpareStuck(s.Now, decide.Overdue)
 	for _, n := range s.Cluster.Nodes() {
 		h.possible = h.possible || s.IsUnreachable(n.Name)
-		for _, p := range s.Cluster.PodsOn(n) {
-			if p.Termination != preemption.NotTerminating && !isNotStuck(nil, preemption.NewPodVictim(p, n), n) {
-				h.possible = true
-				h.victimOn[n.Name] = h.victimOn[n.Name] || p.Termination == preemption.TerminatingByPreemption
-			}
+		for _, p := range s.stuckOn(n) {
+			h.possible = true
+			h.victimOn[n.Name] = h.victimOn[n.Name] || p.Termination == preemption.TerminatingByPreemption
 		}
 	}
 	return h
+}
+
+func (s *Situation) stuckOn(n *preemption.Node) (stuck []*preemption.Pod) {
+	isNotStuck := preemption.SpareStuck(s.Now, decide.Overdue)
+	for _, p := range s.Cluster.PodsOn(n) {
+		if p.Termination != preemption.NotTerminating && !isNotStuck(nil, preemption.NewPodVictim(p, n), n) {
+			stuck = append(stuck, p)
+		}
+	}
+	return stuck
 }
 
 // sparingStuck returns both rules as an Eligible, or nil if they cannot matter. A critical pod may have no other node, so
@@ -46,6 +53,14 @@ func (s *Situation) sparingStuck(preemptor *preemption.Pod, now time.Time) func(
 	return preemption.EligibleIfAll(notStuck, func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 		return !slices.ContainsFunc(v.Pods, s.RunsBesideStuckVictim)
 	})
+}
+
+// GivenUpOn returns the pods of a node that the first rule spares.
+func (s *Situation) GivenUpOn(n *preemption.Node) []*preemption.Pod {
+	if !s.Config.ownRules || !s.hangs().possible {
+		return nil
+	}
+	return s.stuckOn(n)
 }
 
 // RunsBesideStuckVictim reports whether the second rule spares a pod.

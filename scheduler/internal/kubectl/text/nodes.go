@@ -83,7 +83,7 @@ func whyNot(n *preemption.NodeReport, detail string) string {
 		return filter // the pod may not preempt
 	case !n.Examined:
 		return filter + "; no eviction helps"
-	case strings.Contains(detail, explain.ProtectedPods), strings.Contains(detail, explain.SparedPods):
+	case strings.Contains(detail, explain.ProtectedPods), strings.Contains(detail, explain.SparedPods), strings.Contains(detail, explain.StuckPods):
 		return filter
 	case strings.HasPrefix(n.Status.Message(), preemption.ReasonProtectedBy):
 		return n.Status.Message()
