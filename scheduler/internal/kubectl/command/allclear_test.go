@@ -73,7 +73,14 @@ func TestDumpThatLacksMostNamespaces(t *testing.T) {
 		{"one of three namespaces", realNode + builtIn + namespaces("shop", "bank", "mail") + web, "", question, 0, warning},
 		{"a must-gather", realNode + builtIn + platform, "", question, 0, warning},
 	})
+	four := func(namespace string) string {
+		return in(namespace, "a", "Job") + in(namespace, "b", "Job") + in(namespace, "c", "Job") + in(namespace, "d", "Job")
+	}
+	for _, namespace := range []string{"kube-prometheus-stack", "gke-managed-cim", "gmp-system", "amazon-cloudwatch"} {
+		runCases(t, []commandCase{{"only " + namespace, realNode + four(namespace), "", question, 0, warning}})
+	}
 	runSilentCases(t, []commandCase{
+		{"a new cluster with four pods", realNode + four("kube-system"), "", question, 0, warning},
 		{"a whole cluster", realNode + builtIn + namespaces("shop", "bank", "empty") + dns + web, "", question, 0, warning},
 		{"a whole OpenShift", realNode + builtIn + platform + namespaces("shop") + web, "", question, 0, warning},
 		{"a whole cluster without system pods", realNode + builtIn + namespaces("shop") + web, "", question, 0, warning},
