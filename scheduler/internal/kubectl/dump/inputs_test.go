@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 )
@@ -165,6 +166,32 @@ func TestBundle(t *testing.T) {
 	write("ns/cut.json", jsonPod("c", "")[:40])
 	if err := new(Contents).Files([]string{latest}, true, nil); err == nil {
 		t.Error("a truncated file was taken for a foreign one")
+	}
+}
+
+func TestAFileInAnotherEncodingIsNotForeign(t *testing.T) {
+	inUTF32 := func(order utf32.Endianness, mark utf32.BOMPolicy) string {
+		encoded, _ := utf32.UTF32(order, mark).NewEncoder().String(yamlList("b")) // valid UTF-8 always encodes
+		return encoded
+	}
+	for name, c := range map[string]struct {
+		text    string
+		foreign bool
+	}{
+		"UTF-16LE without a mark": {text: utf16(jsonPod("b", ""), unicode.LittleEndian, unicode.IgnoreBOM)},
+		"UTF-16BE without a mark": {text: utf16(yamlList("b"), unicode.BigEndian, unicode.IgnoreBOM)},
+		"UTF-32LE":                {text: inUTF32(utf32.LittleEndian, utf32.UseBOM)},
+		"UTF-32BE":                {text: inUTF32(utf32.BigEndian, utf32.UseBOM)},
+		"UTF-32 without a mark":   {text: inUTF32(utf32.LittleEndian, utf32.IgnoreBOM)},
+		"no objects":              {text: utf16("version: 4\n", unicode.LittleEndian, unicode.IgnoreBOM), foreign: true},
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "b.yaml"), []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := new(Contents).Files([]string{dir}, false, nil); c.foreign != (err == nil) || err != nil && !strings.Contains(err.Error(), "such as UTF-8") {
+			t.Errorf("%s: error %v", name, err)
+		}
 	}
 }
 

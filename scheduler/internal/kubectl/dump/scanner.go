@@ -29,7 +29,7 @@ type scanner struct {
 	line int
 	// expanded counts the bytes that YAML aliases have added.
 	expanded int
-	// versioned reports that the source mentions an apiVersion near its start.
+	// versioned reports that the source mentions an apiVersion near its start, even in UTF-16 or UTF-32.
 	versioned bool
 }
 
@@ -58,7 +58,7 @@ func (s *scanner) scan(r io.Reader) (err error) {
 		return fmt.Errorf("%s: %w", s.source, err)
 	}
 	head, _ := s.in.Peek(1 << 12)
-	s.line, s.versioned = 1, bytes.Contains(head, []byte("apiVersion"))
+	s.line, s.versioned = 1, bytes.Contains(bytes.ReplaceAll(head, []byte{0}, nil), []byte("apiVersion"))
 	for {
 		if more, err := s.seekData(); err != nil || !more {
 			return err
