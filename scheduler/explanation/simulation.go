@@ -30,7 +30,8 @@ type Simulation struct {
 	// Owners had no healthy pod at some time, Budgets fewer than they want.
 	Owners  []OwnerOutages  `json:"owners"`
 	Budgets []BudgetOutages `json:"budgets"`
-	// Degraded are the workloads for which --fail-on-outage fails, by namespace, kind and name.
+	// Degraded are the workloads for which --fail-on-outage fails, by namespace, kind and name. Those of a
+	// race's other runs come last.
 	Degraded []DegradedWorkload `json:"degraded,omitempty"`
 	// LeftOut are pending pods that the scheduler does not try.
 	LeftOut  []LeftOut `json:"leftOut,omitempty"`
@@ -47,6 +48,8 @@ type DegradedWorkload struct {
 	Wanted    int    `json:"wanted"`
 	// WithoutManifest says that it ends with as few running pods, or fewer, if the manifest is not applied.
 	WithoutManifest bool `json:"withoutManifest,omitempty"`
+	// OnlyIf is set if the workload is degraded only in another run of a race. It says what is different in that run.
+	OnlyIf string `json:"onlyIf,omitempty"`
 }
 
 // SimulationCycle is what repeats: the state at From is that at From plus the

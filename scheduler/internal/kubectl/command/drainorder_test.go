@@ -21,6 +21,7 @@ func TestOrderOfADrain(t *testing.T) {
 	runCases(t, []commandCase{
 		{"two drains", cluster, "", drainBoth, 0, "3 moved, 0 left pending.*" + race},
 		{"the worst run counts", cluster, "", drainBoth + " --fail-on-outage", 1, "Outage: the running pods of Deployment default/db fall from 1 to 0.* if the small pods"},
+		{"JSON has that run's outage", cluster, "", drainBoth + " --fail-on-outage -o jsonpath={.degraded[0].name}/{.degraded[0].onlyIf}", 1, "db/the small pods"},
 		{"two failures", cluster, "", strings.ReplaceAll(drainBoth, "drain", "fail"), 0, race},
 		{"a zone", cluster, "", "simulate --what-if 'nodes topology.kubernetes.io/zone=a=drain'", 0, race},
 		{"a name in the middle", nodes + pod("api-1", "a1", 1) + pod("web-1", "a1", 1) + pod("db-1", "a2", 4), "", drainBoth, 0, race},

@@ -19,8 +19,6 @@ import (
 type Played struct {
 	*explanation.Simulation
 	Report *simulate.Report
-	// RaceOutages are the degraded workloads of other orders, apart from those that Degraded has.
-	RaceOutages []predict.RaceOutage
 	// AllRun says that the pods asked about run at the end, NoneTried that the scheduler
 	// tries none of them.
 	AllRun, NoneTried bool
@@ -55,10 +53,10 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 	}
 	x.Consequences, x.LeftOut = consequences(s, plan, end, why), leftOut(s, m.LeftOut)
 	x.Degraded = m.Degraded(r)
-	x.RaceOutages = newOutages(m.OtherOutages, x.Degraded)
 	if err := markWithoutManifest(ctx, s, r, &x.Consequences, x.Degraded); err != nil {
 		return nil, err
 	}
+	x.Degraded = append(x.Degraded, newOutages(m.OtherOutages, x.Degraded)...)
 	q := Queue{Plan: plan}
 	if s.Manifest == nil {
 		q.Wanted = func(*preemption.Pod) bool { return true }
@@ -80,14 +78,14 @@ func Simulate(ctx context.Context, s *situation.Situation, plan *workload.Plan) 
 }
 
 // newOutages returns the first outage of each workload that is not among the known ones.
-func newOutages(outages []predict.RaceOutage, known []explanation.DegradedWorkload) (list []predict.RaceOutage) {
+func newOutages(outages, known []explanation.DegradedWorkload) (list []explanation.DegradedWorkload) {
 	nameOf := func(w explanation.DegradedWorkload) [3]string { return [3]string{w.Namespace, w.Kind, w.Name} }
 	seen := map[[3]string]bool{}
 	for _, w := range known {
 		seen[nameOf(w)] = true
 	}
 	for _, o := range outages {
-		if name := nameOf(o.DegradedWorkload); !seen[name] {
+		if name := nameOf(o); !seen[name] {
 			list, seen[name] = append(list, o), true
 		}
 	}
