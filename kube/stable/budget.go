@@ -1,7 +1,6 @@
 package stable
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -16,14 +15,27 @@ import (
 // kube-scheduler. See [Availability] for what it would allow.
 //
 // A budget without a selector covers no pod. A cluster would take that for a mistake, so it gets a selector that matches none.
+// Nor does an old budget whose selector has an invalid label, which an API server keeps.
 func DisruptionBudget(b *policyv1.PodDisruptionBudget) *preemption.PodDisruptionBudget {
 	return &preemption.PodDisruptionBudget{
 		Namespace: b.Namespace,
 		Name:      b.Name,
-		Selector:  cmp.Or(Selector(b.Spec.Selector), noPods),
+		Selector:  budgetSelector(b.Spec.Selector),
 		Allowed:   b.Status.DisruptionsAllowed,
 		Disrupted: slices.Sorted(maps.Keys(b.Status.DisruptedPods)),
 	}
+}
+
+// budgetSelector keeps the terms of an invalid selector, so that a prediction can warn of them.
+func budgetSelector(s *metav1.LabelSelector) *preemption.Selector {
+	converted := Selector(s)
+	if converted == nil {
+		return noPods
+	}
+	if converted.Validate() != nil {
+		converted.MatchExpressions = append(converted.MatchExpressions, noPods.MatchExpressions...)
+	}
+	return converted
 }
 
 var noPods = &preemption.Selector{MatchExpressions: []preemption.Requirement{
