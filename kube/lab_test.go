@@ -89,6 +89,13 @@ func (l *lab) budget(b *policyv1.PodDisruptionBudget) {
 	l.announce(b)
 }
 
+func (l *lab) imitateKubeScheduler() {
+	l.objects.AsKubeScheduler = true
+	if l.tracker != nil {
+		l.check(l.tracker.ImitateKubeScheduler())
+	}
+}
+
 func (l *lab) announce(o metav1.Object) {
 	l.version++
 	o.SetResourceVersion(fmt.Sprint(l.version))

@@ -51,7 +51,8 @@ func (t *Tracker) SetNewerFields(newer func(*v1.Pod) NewerFields) {
 
 // ImitateKubeScheduler sets [preemption.ClusterState.AsKubeScheduler], for predictions and comparisons.
 // Like kube-scheduler, the tracker then takes each PDB's status as it is, so a burst can spend one
-// allowance several times. It builds the cluster again, so call it before the first decision.
+// allowance several times. It also lets a static pod be a victim. It builds the cluster again, so call it
+// before the first decision.
 func (t *Tracker) ImitateKubeScheduler() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -65,6 +66,11 @@ func (t *Tracker) ImitateKubeScheduler() error {
 	t.cluster, t.budgets = cluster, nil
 	if kept != nil {
 		for _, k := range t.inOrder(maps.Keys(kept.applied)) {
+			t.sync(k)
+		}
+	}
+	for _, k := range t.inOrder(maps.Keys(t.objects)) {
+		if p, isPod := t.objects[k].(*v1.Pod); isPod && isMirror(p) {
 			t.sync(k)
 		}
 	}
