@@ -185,7 +185,7 @@ func (s *Simulation) publish(b *budget, disrupted []string) error {
 }
 
 func (s *Simulation) statusLags() bool {
-	return s.world.Lag && s.evaluator.Budgets == preemption.BudgetsAsUpstream
+	return s.world.Lag && s.asKubeScheduler && s.evaluator.Budgets == preemption.BudgetsAsUpstream
 }
 
 func (b *budget) noteShortfall(desired int) {
