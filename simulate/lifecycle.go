@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 )
 
 // arrive creates a pod from outside. One that is listed twice arrives once.
@@ -136,6 +137,7 @@ func (s *Simulation) terminate(l *life, grace time.Duration, r Recreation, cause
 	case s.world.SkipGrace && cause != none:
 		grace = 0
 	case l.condition&Stuck != 0:
+		l.stuckAt = s.now + min(grace, math.MaxInt64/2) + waiting.StuckAfter
 		return
 	case s.world.Lag && grace <= 0:
 		when = momentLateEnd

@@ -33,13 +33,9 @@ func (s *Simulation) repeats() bool {
 	}
 	a := &s.anchor
 	if a.sum == s.sum && len(s.preemptions) > a.evictions && a.power > 0 && a.state == s.state() {
-		evicts := slices.ContainsFunc(s.preemptions[a.evictions:], func(p Preemption) bool { return len(p.Victims) > 0 })
-		if evicts || s.chased {
-			s.end = Repeats
-			s.round = &Cycle{From: a.at, Period: s.now - a.at, from: a.evictions}
-			return true
-		}
-		s.chased, *a = true, anchor{} // only nominations move, and stayIfPossible may end that
+		s.end = Repeats
+		s.round = &Cycle{From: a.at, Period: s.now - a.at, from: a.evictions}
+		return true
 	}
 	if a.steps++; a.steps >= a.power {
 		*a = anchor{sum: s.sum, at: s.now, state: s.state(), evictions: len(s.preemptions), power: max(2*a.power, 1)}
@@ -88,6 +84,9 @@ func (s *Simulation) state() string {
 		put("%d %d %s %s %t %t", l.index, l.phase, l.node, l.onlyOn, l.healthy, l.wanted)
 		if l.end != nil {
 			put(" ends %d", l.end.at-s.now)
+		}
+		if l.stuckAt > 0 && l.stuckAt >= s.now && !s.asKubeScheduler {
+			put(" stuck in %d", l.stuckAt-s.now)
 		}
 		if t := l.task; t != nil {
 			put(" again %d after %d", max(t.last+t.backOff()-s.now, 0), t.backOff())

@@ -289,12 +289,22 @@ func TestARetriedWorldSettles(t *testing.T) {
 
 // In this world, a pod with affinity has to be in the zone of a nominee, whose spread then counts that pod. So the nominee moves
 // to the other zone, the pod loses its nomination, and the nominee could move back. All the pods that they wait for are stuck.
-func TestNomineesThatCountEachOtherSettle(t *testing.T) {
-	r := play(t, crowdedWorld(t, 84752, jammed))
-	if r.End != simulate.Settled || len(r.restless(t)) > 0 {
+// The circle ends once the cluster's time shows that. It never does if the pods have no TerminatesAt.
+func TestNomineesThatCountEachOther(t *testing.T) {
+	w := crowdedWorld(t, 84752, jammed)
+	if r := play(t, w); r.End != simulate.Settled || len(r.restless(t)) > 0 {
 		t.Errorf("%s, and %q would start or evict; want it at rest", r.Ending(), r.restless(t))
 	}
-	if lost := story(r.Report, simulate.Disclaims); len(lost) < 4 {
-		t.Errorf("%q: the nominees do not go round in a circle, so this test needs another world", lost)
+
+	w = crowdedWorld(t, 84752, jammed)
+	for _, p := range w.Cluster.State().Pods {
+		undated := p.Clone()
+		undated.TerminatesAt = time.Time{}
+		if err := w.Cluster.UpdatePod(undated); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if r := play(t, w); r.End != simulate.Repeats || len(r.Cycle.Pods) > 0 {
+		t.Errorf("%s; want a circle in which nobody is evicted", r.Ending())
 	}
 }

@@ -54,14 +54,10 @@ func TestSpareStuckSeesAVictimOfTheRun(t *testing.T) {
 	}
 }
 
-// Two pods start after ten minutes, which proves that the victim is stuck.
+// No other pod starts, so only the simulation's time shows that the victim is stuck.
 func TestTheDefaultRuleSeesAStuckVictimOfTheRun(t *testing.T) {
-	w := besideOtherVictim(t, true)
-	for _, node := range []string{"first", "second"} {
-		tiny := &preemption.Pod{Name: "tiny-" + node, Priority: 200, NominatedNode: node}
-		w.Arrivals = append(w.Arrivals, simulate.Arrival{At: 10 * time.Minute, Pod: tiny})
-	}
-	wantStartOn(t, w, "second")
+	wantStartOn(t, besideOtherVictim(t, true), "second")
+	wantStartOn(t, besideOtherVictim(t, false), "first")
 }
 
 // An arrival makes the preemptor decide again while its victim has time left.

@@ -8,6 +8,9 @@ import "time"
 // reports it a little later.
 const CleanUp = 10 * time.Second
 
+// StuckAfter is how long a pod may outlast its grace period before it counts as stuck.
+const StuckAfter = 2 * time.Minute
+
 // A Claim names a PersistentVolumeClaim.
 type Claim struct{ Namespace, Name string }
 
