@@ -9,19 +9,20 @@ import (
 // selectChecked is the reprieve, except where that may have been misled. There it takes the best victims. That is so if
 // the reprieve violates a PDB, or has removed a lower pod that the preemptor needs for its affinity. It is also so if a PDB
 // allows only some of the node's evictions, and the reprieve refuses the node or evicts more than the lowest priority.
+// A custom Compare keeps its say unless the search saves a violation.
 //
 // The engine may know the best victims by their requests alone. If the filters accept those, they accept no better ones.
-func (q *query) selectChecked(s *nodeSlot, c *NodeCase, budget *best.Budget, bestByRequests *Candidate) (Selection, error) {
+func (q *query) selectChecked(slot *nodeSlot, c *NodeCase, budget *best.Budget, bestByRequests *Candidate) (Selection, error) {
 	withoutQuirks(c.DryRun)
 	found, err := c.selectVictims()
 	if err != nil {
 		return Selection{}, err
 	}
 	table, fits := q.cluster.engine.table, found.Status.Fits()
-	aboveLowest := func(v *Victim) bool { return v.Priority > slices.Min(table.Priorities(s.index)) }
+	aboveLowest := func(v *Victim) bool { return v.Priority > slices.Min(table.Priorities(slot.index)) }
 	mayCostMore := !fits && len(found.Protected) > 0 || slices.ContainsFunc(found.Victims, aboveLowest)
 	misled := found.Violations > 0 || slices.Equal(found.Status.Reasons, affinityUnmet.Reasons) ||
-		mayCostMore && table.MayRation(s.index, ceiling(q.preemptor.Priority, q.AnyPriority))
+		mayCostMore && table.MayRation(slot.index, ceiling(q.preemptor.Priority, q.AnyPriority))
 	if !misled {
 		found.Exact = true
 		return found, nil
@@ -38,6 +39,32 @@ func (q *query) selectChecked(s *nodeSlot, c *NodeCase, budget *best.Budget, bes
 	if err != nil {
 		return Selection{}, err
 	}
+	s, err := q.selectBestInstead(c, test, budget, bestByRequests)
+	if err == nil && fits && s.Status.Fits() && q.overrulesCompare(s, found) {
+		found.Exact = s.Exact
+		return found, nil
+	}
+	if q.detailed {
+		q.examination.Nodes[slot.index].forgetReprieve()
+	}
+	return s, err
+}
+
+// overrulesCompare reports whether the best victims violate as many PDBs as the reprieve's, and Compare would rather keep them.
+func (q *query) overrulesCompare(searched, reprieved Selection) bool {
+	if q.Compare == nil || searched.Violations < reprieved.Violations {
+		return false
+	}
+	ranked := func(s Selection) []*Victim {
+		victims := slices.Clone(s.Victims)
+		sortByImportance(victims, q.Compare)
+		return victims
+	}
+	return slices.CompareFunc(ranked(searched), ranked(reprieved), q.Compare) > 0
+}
+
+// selectBestInstead searches for the best victims, given a fit test with every pod in place.
+func (q *query) selectBestInstead(c *NodeCase, test *fitTest, budget *best.Budget, bestByRequests *Candidate) (Selection, error) {
 	if k := bestByRequests; k != nil {
 		if fits, err := test.passesWithout(k.Victims); fits || err != nil {
 			return Selection{Victims: k.Victims, Violations: k.Violations, Exact: !budget.CutShort}, err
@@ -46,9 +73,6 @@ func (q *query) selectChecked(s *nodeSlot, c *NodeCase, budget *best.Budget, bes
 	order := leadingCriteria(q.Orders)
 	if len(order) == 0 {
 		order = best.Default
-	}
-	if q.detailed {
-		q.examination.Nodes[s.index].forgetReprieve()
 	}
 	return c.selectBest(order, budget)
 }
