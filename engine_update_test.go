@@ -169,7 +169,9 @@ func TestCompiledIsAsRead(t *testing.T) {
 			p := w.Preemptor(w.Known(c))
 			for _, e := range slices.Concat(w.Evaluators(), w.Policies()) {
 				read := world.ReferenceFor(e, c)
-				read.Filters = world.ByPods(e.Filters)
+				if !world.LacksReference(e, c) {
+					read.Filters = world.ByPods(e.Filters)
+				}
 				sameSteps := c.State().AsKubeScheduler || read.Victims == preemption.VictimsBest // a trace keeps the checked reprieve from its shortcut
 				x, errRead := read.Examine(t.Context(), c, p)
 				want := &preemption.Result{}

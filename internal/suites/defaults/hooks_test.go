@@ -1,11 +1,13 @@
 package defaults
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
 )
 
 // These tests have the default rules beside a caller's own functions.
@@ -70,8 +72,11 @@ func TestAHookIsNotOverruledByTheBestVictims(t *testing.T) {
 	}
 	for name, e := range map[string]preemption.Evaluator{
 		"Compare": {Compare: func(a, b *preemption.Victim) int { return b.Pods[0].Start.Compare(a.Pods[0].Start) }},
-		"Accept": {Accept: func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
-			return preemption.Status{}
+		"Accept": {Accept: func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) (s preemption.Status) {
+			if victims[0].Pods[0].Name == "large" {
+				s.Code = preemption.Unschedulable
+			}
+			return s
 		}},
 		"Extenders": {Extenders: list(preemption.Extender{Name: "idle", Process: keepAll})},
 	} {
@@ -79,6 +84,56 @@ func TestAHookIsNotOverruledByTheBestVictims(t *testing.T) {
 			r, err := e.Preempt(t.Context(), c, pod("urgent", "", 1000, 2, 0))
 			check(t, err)
 			want(t, r.Delete, "small-1", "small-2")
+		})
+	}
+}
+
+func TestAnIdleHookCostsNoVictim(t *testing.T) {
+	c := build(t, preemption.ClusterState{
+		Nodes: list(node("a", 4, "")), Pods: list(pod("large", "a", 100, 2, 99), pod("small-1", "a", 100, 1, 9), pod("small-2", "a", 100, 1, 9)),
+	})
+	indifferent := preemption.Order{Name: "indifferent", Compare: func(_, _ *preemption.Candidate) int { return 0 }}
+	for name, e := range map[string]preemption.Evaluator{
+		"Accept": {Accept: func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+			return preemption.Status{}
+		}},
+		"Orders":    {Orders: slices.Insert(preemption.DefaultOrders(), 4, indifferent)},
+		"Extenders": {Extenders: list(preemption.Extender{Name: "for other pods", Interested: func(*preemption.Pod) bool { return false }})},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, decide := range fixture.BothWays(&e) {
+				r, err := decide(t.Context(), c, pod("urgent", "", 1000, 2, 0))
+				check(t, err)
+				want(t, r.Delete, "large")
+			}
+		})
+	}
+}
+
+// Compare keeps the younger train, and also a pod of a lower priority. Two small pods have a PDB that no choice comes near.
+func TestAnUnrelatedPDBDoesNotOverruleCompare(t *testing.T) {
+	isTrain := func(v *preemption.Victim) int { return map[string]int{"train": 1}[v.Pods[0].Labels["app"]] }
+	trainFirst := func(a, b *preemption.Victim) int {
+		return cmp.Or(isTrain(a)-isTrain(b), preemption.CompareImportance(a, b))
+	}
+	for name, x := range map[string]struct {
+		compare func(a, b *preemption.Victim) int
+		change  func(train *preemption.Pod)
+	}{
+		"the same priority": {trainFirst, func(*preemption.Pod) {}},
+		"a lower priority":  {trainFirst, func(p *preemption.Pod) { p.Priority = 50 }},
+		"a pinned pod":      {preemption.CompareSparingPinned, func(p *preemption.Pod) { p.Owner.Kind = "DaemonSet" }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			state := preemption.ClusterState{Nodes: list(node("a", 42, "")), DisruptionBudgets: pdb(selecting("log"), 1), Pods: list(
+				pod("train", "a", 100, 20, 1, of("train"), owned("Job", "train"), x.change), pod("batch", "a", 100, 20, 60, owned("Job", "batch")),
+				pod("log-1", "a", 0, 1, 60, of("log")), pod("log-2", "a", 0, 1, 60, of("log")),
+			)}
+			for _, decide := range fixture.BothWays(&preemption.Evaluator{Compare: x.compare}) {
+				r, err := decide(t.Context(), build(t, state), pod("urgent", "", 1000, 20, 0))
+				check(t, err)
+				want(t, r.Delete, "batch")
+			}
 		})
 	}
 }

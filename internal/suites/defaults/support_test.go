@@ -37,6 +37,14 @@ func of(app string) func(*preemption.Pod) {
 	}
 }
 
+// owned gives a pod an owner. As in the module kube, the pods of a StatefulSet or of a run are unique.
+func owned(kind, name string) func(*preemption.Pod) {
+	return func(p *preemption.Pod) {
+		p.Owner = preemption.Owner{Kind: kind, Name: name}
+		p.Unique = slices.Contains([]string{"StatefulSet", "Workflow", "PyTorchJob"}, kind)
+	}
+}
+
 func in(group string) func(*preemption.Pod) { return func(p *preemption.Pod) { p.Group = group } }
 
 func selecting(app string) *preemption.Selector {

@@ -63,9 +63,9 @@ func (w twin) revise(first *preemption.Candidate, potential []*preemption.Node) 
 	if k == nil || !w.protectsAsMuch(k, standing) {
 		return standing
 	}
-	const latestStart = 4
+	const violations, topPriority = 0, 1 // earlier victims leave in any case, so nothing else counts
 	for _, i := range w.policy.order {
-		if i != latestStart && naive.Cost(k)[i].Cmp(naive.Cost(standing)[i]) > 0 {
+		if (i == violations || i == topPriority) && naive.Cost(k)[i].Cmp(naive.Cost(standing)[i]) > 0 {
 			return standing
 		}
 	}

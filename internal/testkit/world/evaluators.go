@@ -2,6 +2,7 @@ package world
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"example.com/preemption"
@@ -122,12 +123,25 @@ func steady(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim)
 	return preemption.Status{}
 }
 
+func searchesByDefault(c *preemption.Cluster) bool {
+	state := c.State()
+	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
+	return !state.AsKubeScheduler && len(state.Queues) == 0 && !slices.ContainsFunc(state.PodGroups, elastic)
+}
+
+// LacksReference reports whether hiding the filters may change a search that no setting can restore. That is the default
+// search beside Accept or a custom order. Only Examine can then stand in for the reference.
+func LacksReference(e *preemption.Evaluator, c *preemption.Cluster) bool {
+	_, err := preemption.SelectBestVictimsOnNode(preemption.NodeCase{}, e.Orders...)
+	hasHook := e.Accept != nil || errors.Is(err, preemption.ErrOrders)
+	return hasHook && e.Victims == preemption.VictimsReprieve && e.Compare == nil && searchesByDefault(c)
+}
+
 // ReferenceFor returns a copy of an evaluator that searches for the same victims once a test has hidden its filters from
 // the engine. By default a hidden filter counts as a hook, and hooks get a narrower search than the best one.
 func ReferenceFor(e *preemption.Evaluator, c *preemption.Cluster) preemption.Evaluator {
-	reference, state := *e, c.State()
-	elastic := func(g *preemption.PodGroup) bool { return g.DisruptionMode == preemption.DisruptAll && g.MinCount > 0 }
-	if state.AsKubeScheduler || len(state.Queues) > 0 || slices.ContainsFunc(state.PodGroups, elastic) {
+	reference := *e
+	if !searchesByDefault(c) {
 		return reference
 	}
 
