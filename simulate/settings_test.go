@@ -2,13 +2,17 @@ package simulate_test
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/simulate"
 )
 
 // A setting changes an evaluator for one cycle. It may read the clock.
@@ -146,6 +150,31 @@ func (c *crowd) addSettings(t testing.TB) {
 	c.world.Hooks.Configure = func(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
 		for _, set := range drawn {
 			set(e, now)
+		}
+	}
+}
+
+// Two preemptors arrive together, and the PDB of the lowest pods allows one eviction. Only kube-scheduler's count spends it twice.
+func TestByDefaultALaggingStatusBreaksNoPDB(t *testing.T) {
+	api := map[string]string{"app": "api"}
+	for asKubeScheduler, want := range map[bool]int{false: 1, true: 2} {
+		state := preemption.ClusterState{AsKubeScheduler: asKubeScheduler}
+		state.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "api", Allowed: 1, Selector: &preemption.Selector{MatchLabels: api}}}
+		for i := range 4 {
+			p := sized(fmt.Sprint("p", i), fmt.Sprint("n", i), int32(i/3), 1)
+			if i < 3 {
+				p.Labels = api
+			}
+			n := &preemption.Node{Name: p.NodeName, Allocatable: preemption.Resources{preemption.CPU: 1, preemption.PodCount: 9}}
+			state.Nodes, state.Pods = append(state.Nodes, n), append(state.Pods, p)
+		}
+		pending := []*preemption.Pod{sized("web-1", "", 100, 1), sized("web-2", "", 100, 1)}
+		r, err := simulate.Run(t.Context(), simulate.World{Cluster: fixture.NewCluster(t, state), Lag: true, Pending: pending})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if lost := r.Preemptions[0].Victims[0].Labels["app"] + r.Preemptions[1].Victims[0].Labels["app"]; lost != strings.Repeat("api", want) {
+			t.Errorf("AsKubeScheduler is %t, and the burst evicts %q, want %d pods of api", asKubeScheduler, lost, want)
 		}
 	}
 }

@@ -63,3 +63,26 @@ func TestAContrastCountsViolationsAsARespectedPDBDoes(t *testing.T) {
 		t.Errorf("kube-scheduler's victim counts as %d violations, want 1", r.Contrast.Violations)
 	}
 }
+
+// The decision evicts search. Only the contrast would evict checkout, whose PDB lacks its namespace.
+func TestAContrastDoesNotFailADecision(t *testing.T) {
+	state := full(alone("checkout", 1, of("checkout")), alone("search-1", 9, of("search")), alone("search-2", 8, of("search")))
+	state.DisruptionBudgets = list(&preemption.PodDisruptionBudget{Name: "checkout", Selector: selecting("checkout")})
+	r, err := (&preemption.Evaluator{Contrast: true}).Preempt(t.Context(), build(t, state), pod("urgent", "", 1000, 2, 0))
+	check(t, err)
+	want(t, r.Delete, "search-2")
+	want(t, r.Contrast.Upstream.Delete, "checkout")
+}
+
+// Before 1.37 a pod uses up all its PDBs. So first takes the allowance that it shares with second, although it violates its own.
+func TestAContrastChargesPDBsAsItsReleaseDoes(t *testing.T) {
+	state := full(pod("first", "a", 200, 1, 9, of("first")), pod("second", "a", 100, 1, 9, of("second")))
+	both := &preemption.Selector{MatchExpressions: list(preemption.Requirement{Key: "app", Operator: preemption.SelectorExists})}
+	state.Release = preemption.Release134
+	state.DisruptionBudgets = append(pdb(selecting("first"), 0), &preemption.PodDisruptionBudget{Namespace: "ns", Name: "both", Allowed: 1, Selector: both})
+	r, err := (&preemption.Evaluator{Contrast: true}).Preempt(t.Context(), build(t, state), pod("urgent", "", 1000, 2, 0))
+	check(t, err)
+	if got := r.Contrast.Upstream.Violations; got != 2 {
+		t.Errorf("kube-scheduler counts %d violations, want 2", got)
+	}
+}

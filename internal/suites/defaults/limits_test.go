@@ -127,3 +127,36 @@ func TestPackingByPodCountPrefersANodeWithALimit(t *testing.T) {
 		t.Errorf("the pod goes to %s, want b", r.Node)
 	}
 }
+
+func TestAPodThatIsBeingDeletedNeitherWaitsNorCountsItsSiblings(t *testing.T) {
+	replica := func(name string, changes ...func(*preemption.Pod)) *preemption.Pod {
+		return pod(name, "", 1000, 2, 0, append(changes, of("web"), spreadBy("host", selecting("web")))...)
+	}
+	e := preemption.Evaluator{WaitFor: func(*preemption.Pod, []*preemption.Pod) bool { return true }}
+	for why, isLive := range map[preemption.Termination]bool{preemption.NotTerminating: true, preemption.TerminatingOther: false} {
+		asked, deleted := replica("asked", nominatedTo("node-old-1"), ending(why, 0)), ending(preemption.TerminatingOther, time.Minute)
+		c := build(t, full(alone("old-1", 9, withPriority(1000), deleted), alone("old-2", 9, withPriority(1000), deleted),
+			replica("sibling", nominatedTo("node-old-2")), asked))
+		r, err := e.Preempt(t.Context(), c, asked)
+		check(t, err)
+		if counted := e.CountedNominees(t.Context(), c, asked); (r.Outcome == preemption.OutcomePreempt) != isLive || (len(counted) > 0) != isLive {
+			t.Errorf("live: %t; the outcome is %v, and it counts %v", isLive, r.Outcome, counted)
+		}
+	}
+}
+
+// The gang's node has room for it, but not beside an equal that was nominated later. It would start first, unless pods are
+// being moved for it.
+func TestAGangThatAwaitsMovesDoesNotStartBeforeThem(t *testing.T) {
+	e := preemption.Evaluator{WaitFor: func(*preemption.Pod, []*preemption.Pod) bool { return true }}
+	for marked, want := range map[string]preemption.Outcome{"a": preemption.OutcomeWaiting, "other": preemption.OutcomeFits} {
+		moved, member := pod("moved", "a", 2000, 1, 9, ending(preemption.TerminatingOther, time.Minute)), pod("member", "", 100, 1, 0, nominatedTo("a"))
+		moved.AwaitedOn = list(marked)
+		c := build(t, preemption.ClusterState{Nodes: list(node("a", 2, "")), Pods: list(moved, member, pod("later", "", 100, 1, 0, nominatedTo("a")))})
+		r, err := e.PreemptGroup(t.Context(), c, &preemption.Gang{Name: "job", Priority: 100, Members: list(member)}, nil)
+		check(t, err)
+		if r.Outcome != want {
+			t.Errorf("the moved pod is awaited on node %s, and the outcome is %v, want %v", marked, r.Outcome, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package defaults
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -8,6 +9,8 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/preemptiontest"
 )
+
+type decideFunc = func(context.Context, *preemption.Cluster, *preemption.Pod) (*preemption.Result, error)
 
 type labels = map[string]string
 
@@ -46,6 +49,27 @@ func owned(kind, name string) func(*preemption.Pod) {
 }
 
 func in(group string) func(*preemption.Pod) { return func(p *preemption.Pod) { p.Group = group } }
+
+func nominatedTo(node string) func(*preemption.Pod) {
+	return func(p *preemption.Pod) { p.NominatedNode = node }
+}
+
+func atomicGroup(name string) *preemption.PodGroup {
+	return &preemption.PodGroup{Namespace: "ns", Name: name, DisruptionMode: preemption.DisruptAll}
+}
+
+// full returns a cluster whose nodes are exactly as large as the pods on them.
+func full(pods ...*preemption.Pod) preemption.ClusterState {
+	state, byName := preemption.ClusterState{Pods: pods}, map[string]*preemption.Node{"": node("", 0, "")}
+	for _, p := range pods {
+		if byName[p.NodeName] == nil {
+			byName[p.NodeName] = node(p.NodeName, 0, "")
+			state.Nodes = append(state.Nodes, byName[p.NodeName])
+		}
+		byName[p.NodeName].Allocatable[preemption.CPU] += p.Requests[preemption.CPU]
+	}
+	return state
+}
 
 func selecting(app string) *preemption.Selector {
 	return &preemption.Selector{MatchLabels: labels{"app": app}}
