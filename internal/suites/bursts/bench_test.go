@@ -16,7 +16,7 @@ func BenchmarkServices(b *testing.B) {
 		b.Run(burst.name, func(b *testing.B) {
 			var sample, allNodes, remembering harm
 			for b.Loop() {
-				sample, allNodes, remembering = burst.compare(b)
+				sample, allNodes, remembering, _ = burst.compare(b)
 			}
 			for name, h := range map[string]harm{"sample": sample, "all": allNodes, "recent": remembering} {
 				b.ReportMetric(float64(h.down), "down/"+name)

@@ -24,15 +24,15 @@ type definition struct {
 	cluster *preemption.Cluster
 	recent  []*preemption.Pod
 	orders  []preemption.Order
+	// spares says that last replicas are spared, and arePending that the recent victims are only pending pods.
+	spares, arePending bool
 }
 
 func sameWorkload(a, b *preemption.Pod) bool {
 	return a.Owner != preemption.Owner{} && a.Owner == b.Owner && a.Namespace == b.Namespace
 }
 
-func isReplica(p *preemption.Pod) bool {
-	return slices.Contains([]string{"ReplicaSet", "StatefulSet", "Pod"}, p.Owner.Kind) && !p.Pinned()
-}
+var isReplica = fixture.IsReplica
 
 func isAmong(p *preemption.Pod, recent []*preemption.Pod) bool {
 	return slices.ContainsFunc(recent, func(o *preemption.Pod) bool { return o == p || o.UID != "" && o.UID == p.UID && o.Owner == p.Owner })
@@ -68,6 +68,9 @@ func (d definition) depleted(k *preemption.Candidate) (some, withRecentVictims b
 		if isAmong(victim, d.recent) {
 			continue
 		}
+		if victim.Owner.Kind == "PyTorchJob" { // which fails with its first victim
+			before = nil
+		}
 		child := &preemption.Pod{Namespace: victim.Namespace, Owner: preemption.Owner{Kind: "Pod", Name: victim.Name}}
 		again := running < len(lost) && len(before) > 0 || len(siblings(child, d.recent)) > 0
 		some = some || again || running < len(lost) || !isReplica(victim) || victim.Unique
@@ -91,16 +94,24 @@ func (d definition) choose(candidates []*preemption.Candidate) (*preemption.Cand
 	if _, again := d.depleted(best); !again {
 		return best, "the best is harmless"
 	}
+	certain, replicas := d, newLastReplicas(d.cluster, d.recent)
+	if d.arePending {
+		certain.recent = where(d.recent, func(p *preemption.Pod) bool { return p.Owner.Kind == "StatefulSet" })
+	}
+	_, isCertain := certain.depleted(best)
+	grave := func(k *preemption.Candidate) int {
+		return len(replicas.outages(toDelete(k))) + len(replicas.unique(toDelete(k)))
+	}
 	var harmless, tolerable []*preemption.Candidate
 	for _, k := range candidates {
-		if !d.equallyCheap(k, best) {
+		if !d.equallyCheap(k, best) || d.spares && grave(k) > grave(best) {
 			continue
 		}
 		some, again := d.depleted(k)
 		if !some {
 			harmless = append(harmless, k)
 		}
-		if !again {
+		if !again && isCertain {
 			tolerable = append(tolerable, k)
 		}
 	}
@@ -245,7 +256,7 @@ func decideAndCompare(t *testing.T, where string, e preemption.Evaluator, c *pre
 	if result.Outcome != preemption.OutcomePreempt {
 		return nil, ""
 	}
-	want, branch := definition{c, e.RecentVictims, e.Orders}.choose(before.Candidates)
+	want, branch := definition{cluster: c, recent: e.RecentVictims, orders: e.Orders}.choose(before.Candidates)
 	if result.Node != want.Node || !slices.Equal(result.Delete, toDelete(want)) {
 		t.Fatalf("%s: evicts %v, want %v, because %s", where, result.Delete, toDelete(want), branch)
 	}
@@ -275,32 +286,36 @@ func TestLatestStartGivesWayUnderAnyName(t *testing.T) {
 }
 
 func TestExtenderIsCalledOnce(t *testing.T) {
-	state, e := damagedService()
-	calls := 0
-	e.Extenders = []preemption.Extender{{Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
-		calls++
-		return all, nil
-	}}}
-	for name, decide := range fixture.BothWays(&e) {
-		calls = 0
-		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
-		check(t, err)
-		if calls != 1 || r.Node.Name != "node-0" {
-			t.Errorf("%s evicts %v after %d calls, want batch after one", name, r.Delete, calls)
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		state, e := damagedService()
+		calls := 0
+		e.Extenders = []preemption.Extender{{Process: func(_ context.Context, _ *preemption.Pod, all []*preemption.Candidate) ([]*preemption.Candidate, error) {
+			calls++
+			return all, nil
+		}}}
+		for name, decide := range fixture.BothWays(&e) {
+			calls = 0
+			r, err := decide(t.Context(), newCluster(state), urgent(0, 1000))
+			check(t, err)
+			if calls != 1 || r.Node.Name != "node-0" {
+				t.Errorf("%s evicts %v after %d calls, want batch after one", name, r.Delete, calls)
+			}
 		}
-	}
+	})
 }
 
 func TestContrastAndCheckResultKnowTheRule(t *testing.T) {
-	state, e := damagedService()
-	e.Victims, e.Contrast = preemption.VictimsBest, true
-	c := fixture.NewCluster(t, state)
-	r, err := e.Preempt(t.Context(), c, urgent(0, 1000))
-	check(t, err)
-	if r.Node.Name != "node-0" || r.Contrast.Upstream.Node.Name != "node-1" {
-		t.Errorf("evicts %v, and %v; want batch and web-2", r.Delete, r.Contrast)
-	}
-	check(t, preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{Evaluator: e, Most: 8}))
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		state, e := damagedService()
+		e.Victims, e.Contrast = preemption.VictimsBest, true
+		c := newCluster(state)
+		r, err := e.Preempt(t.Context(), c, urgent(0, 1000))
+		check(t, err)
+		if r.Node.Name != "node-0" || r.Contrast.Upstream.Node.Name != "node-1" {
+			t.Errorf("evicts %v, and %v; want batch and web-2", r.Delete, r.Contrast)
+		}
+		check(t, preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{Evaluator: e, Most: 8}))
+	})
 }
 
 func TestTenantsIgnoreRecentVictims(t *testing.T) {
@@ -316,14 +331,16 @@ func TestTenantsIgnoreRecentVictims(t *testing.T) {
 }
 
 func TestNilEntryIsAnError(t *testing.T) {
-	state, e := damagedService()
-	e.RecentVictims = append(e.RecentVictims, nil)
-	for name, decide := range fixture.BothWays(&e) {
-		_, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
-		if err == nil || !strings.Contains(err.Error(), "RecentVictims[1] is nil") {
-			t.Errorf("%s: the error is %v", name, err)
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		state, e := damagedService()
+		e.RecentVictims = append(e.RecentVictims, nil)
+		for name, decide := range fixture.BothWays(&e) {
+			_, err := decide(t.Context(), newCluster(state), urgent(0, 1000))
+			if err == nil || !strings.Contains(err.Error(), "RecentVictims[1] is nil") {
+				t.Errorf("%s: the error is %v", name, err)
+			}
 		}
-	}
+	})
 }
 
 func TestNilEntryIsAnErrorForAGangThatReadsTheList(t *testing.T) {
@@ -370,22 +387,24 @@ func TestCopiesOfAVictimWithoutUIDCountOnce(t *testing.T) {
 
 // The scheduler builds a cluster for each cycle, from a cache that does not show the evictions yet.
 func TestVictimsWithoutUIDsOutliveTheirCluster(t *testing.T) {
-	var e preemption.Evaluator
-	var nominees []*preemption.Pod
-	for i, want := range []string{"web-3", "api-4", "api-3"} {
-		state := onePerNode("api-1 ReplicaSet/api", "api-2 ReplicaSet/api", "api-3 ReplicaSet/api", "api-4 ReplicaSet/api",
-			"web-1 ReplicaSet/web", "web-2 ReplicaSet/web", "web-3 ReplicaSet/web")
-		state.Pods = append(state.Pods, nominees...)
-		pod := urgent(i, 1000)
-		r, err := e.Preempt(t.Context(), fixture.NewCluster(t, state), pod)
-		check(t, err)
-		if r.Delete[0].Name != want {
-			t.Errorf("decision %d evicts %v, want %s", i, r.Delete, want)
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		var e preemption.Evaluator
+		var nominees []*preemption.Pod
+		for i, want := range []string{"web-3", "api-4", "api-3"} {
+			state := onePerNode("api-1 ReplicaSet/api", "api-2 ReplicaSet/api", "api-3 ReplicaSet/api", "api-4 ReplicaSet/api",
+				"web-1 ReplicaSet/web", "web-2 ReplicaSet/web", "web-3 ReplicaSet/web")
+			state.Pods = append(state.Pods, nominees...)
+			pod := urgent(i, 1000)
+			r, err := e.Preempt(t.Context(), newCluster(state), pod)
+			check(t, err)
+			if r.Delete[0].Name != want {
+				t.Errorf("decision %d evicts %v, want %s", i, r.Delete, want)
+			}
+			pod.NominatedNode = r.Node.Name
+			nominees = append(nominees, pod)
+			e.RecentVictims = append(e.RecentVictims, r.Delete...)
 		}
-		pod.NominatedNode = r.Node.Name
-		nominees = append(nominees, pod)
-		e.RecentVictims = append(e.RecentVictims, r.Delete...)
-	}
+	})
 }
 
 func TestOrderAfterLatestStartDoesNotEndTheRule(t *testing.T) {
@@ -424,31 +443,50 @@ func onePerNode(pods ...string) (state preemption.ClusterState) {
 	return state
 }
 
+// wantVictims also asks under the default rules. Those include SpareLastReplicas, so without it they may buy something more.
 func wantVictims(t *testing.T, e preemption.Evaluator, state preemption.ClusterState, millicores int64, want ...string) {
 	t.Helper()
-	if e.SpareLastReplicas && state.AsKubeScheduler { // which the default rules include
-		byDefault, own := e, state
-		byDefault.SpareLastReplicas, own.AsKubeScheduler = false, false
-		wantVictims(t, byDefault, own, millicores, want...)
-	}
+	byDefault, own := e, state
+	byDefault.SpareLastReplicas, own.AsKubeScheduler = false, false
 	for name, decide := range fixture.BothWays(&e) {
 		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, millicores))
 		check(t, err)
 		if !slices.EqualFunc(r.Delete, want, func(p *preemption.Pod, name string) bool { return p.Name == name }) {
 			t.Errorf("%s evicts %v, want %v", name, r.Delete, want)
 		}
+		got, err := fixture.BothWays(&byDefault)[name](t.Context(), fixture.NewCluster(t, own), urgent(0, millicores))
+		check(t, err)
+		if err := fixture.CheckSparing(own, got.Delete, r.Delete); err != nil || e.SpareLastReplicas && !slices.Equal(got.Delete, r.Delete) {
+			t.Errorf("%s evicts %v by default, want %v: %v", name, got.Delete, want, err)
+		}
+	}
+}
+
+// A clusterMaker builds a cluster under one set of rules.
+type clusterMaker func(preemption.ClusterState) *preemption.Cluster
+
+func underBothRules(t *testing.T, test func(t *testing.T, newCluster clusterMaker)) {
+	for _, asKubeScheduler := range []bool{false, true} {
+		t.Run(fmt.Sprint("AsKubeScheduler=", asKubeScheduler), func(t *testing.T) {
+			test(t, func(state preemption.ClusterState) *preemption.Cluster {
+				state.AsKubeScheduler = asKubeScheduler
+				return fixture.NewCluster(t, state)
+			})
+		})
 	}
 }
 
 func TestCheckResultAllowsOnlyAnEquallyCheapNode(t *testing.T) {
-	state, e := damagedService()
-	e.Victims, state.Pods[0].Priority = preemption.VictimsBest, 1
-	dearer := &preemption.Result{Outcome: preemption.OutcomePreempt, Exact: true, Node: state.Nodes[0],
-		Victims: []*preemption.Victim{preemption.NewPodVictim(state.Pods[0], state.Nodes[0])}}
-	err := preemptiontest.CheckResult(fixture.NewCluster(t, state), nil, urgent(0, 1000), dearer, preemptiontest.Settings{Evaluator: e, Most: 8})
-	if err == nil || !strings.Contains(err.Error(), "node-1 is better") {
-		t.Errorf("the error is %v", err)
-	}
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		state, e := damagedService()
+		e.Victims, state.Pods[0].Priority = preemption.VictimsBest, 1
+		dearer := &preemption.Result{Outcome: preemption.OutcomePreempt, Exact: true, Node: state.Nodes[0],
+			Victims: []*preemption.Victim{preemption.NewPodVictim(state.Pods[0], state.Nodes[0])}}
+		err := preemptiontest.CheckResult(newCluster(state), nil, urgent(0, 1000), dearer, preemptiontest.Settings{Evaluator: e, Most: 8})
+		if err == nil || !strings.Contains(err.Error(), "node-1 is better") {
+			t.Errorf("the error is %v", err)
+		}
+	})
 }
 
 // Examine takes over Preempt's answer if its own search on some node ends early.
@@ -472,48 +510,4 @@ func TestSparedWorkloadIsNamedBesideASearchThatEndsEarly(t *testing.T) {
 		}
 	}
 	t.Error("no search has ended early")
-}
-
-// The definitions of this package are those of settings. By default the pending pods take the place of RecentVictims.
-func TestDefaultDecidesAsTheSettingsWithPendingPodsAsRecentVictims(t *testing.T) {
-	t.Parallel()
-	changed := 0
-	for seed := range uint64(size.Of(200, 2000)) {
-		r := rand.New(rand.NewPCG(seed, 17))
-		state := tiedCluster(r)
-		if seed%3 == 0 {
-			mix(r, state.Pods)
-		}
-		withSettings := fixture.NewCluster(t, state)
-		state.AsKubeScheduler = false
-		c := fixture.NewCluster(t, state)
-		e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest}
-		for step := range 6 {
-			pod, forgetful := urgent(step, 1000+1000*r.Int64N(2)), e
-			forgetful.RecentVictims = nil
-			got, err := new(preemption.Evaluator).Preempt(t.Context(), c, pod)
-			check(t, err)
-			want := world.Decision(e.Preempt(t.Context(), withSettings, pod))
-			if world.Decision(got, nil) != want {
-				t.Fatalf("seed %d, step %d:\n got %s\nwant %s", seed, step, world.Decision(got, nil), want)
-			}
-			if world.Decision(forgetful.Preempt(t.Context(), withSettings, pod)) != want {
-				changed++
-			}
-			if got.Outcome != preemption.OutcomePreempt {
-				continue
-			}
-			carryOut(t, c, got)
-			carryOut(t, withSettings, got)
-			for _, victim := range got.Delete {
-				replacement := victim.Clone()
-				replacement.NodeName = ""
-				check(t, c.AddPod(replacement))
-			}
-			e.RecentVictims = append(e.RecentVictims, got.Delete...)
-		}
-	}
-	if changed < size.Least(30) {
-		t.Errorf("the pending pods change only %d decisions", changed)
-	}
 }

@@ -77,6 +77,7 @@ func withAgents(priority int32, others ...string) preemption.ClusterState {
 }
 
 // Eight preemptors come and go, one after another. When one has left, its victim's replacement starts on the same node.
+// The default rules would take a spare replica instead.
 func TestOneNodeLosesItsAgentAgainAndAgain(t *testing.T) {
 	var web []string
 	for i := range 20 {

@@ -75,24 +75,26 @@ func TestLastReplicaGoesIfTheOthersCostTooMuch(t *testing.T) {
 }
 
 func TestSparedWorkloadIsExplained(t *testing.T) {
-	const want = "chosen by: sparing the last replica of ReplicaSet/checkout"
-	state := shop()
-	state.Nodes[0].Unschedulable = true // a single candidate needs the explanation too
-	c := fixture.NewCluster(t, state)
-	e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest, Contrast: true}
-	x, err := e.Examine(t.Context(), c, urgent(0, 1000))
-	check(t, err)
-	if text := x.Explain(); !strings.Contains(text, want) || !strings.Contains(text, "too few spare replicas") {
-		t.Errorf("the explanation is:\n%s", text)
-	}
-	if x.Exact || x.Contrast.Upstream.Delete[0].Name != "checkout" || x.Contrast.Better {
-		t.Errorf("exact: %t; %v", x.Exact, x.Contrast)
-	}
-	r, err := e.PreemptGroup(t.Context(), c, gangOf(1, 1000), preemption.BestPlacement{})
-	check(t, err)
-	if r.Exact || !strings.Contains(r.Explain(), want) {
-		t.Errorf("exact: %t, and the gang's explanation is:\n%s", r.Exact, r.Explain())
-	}
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		const want = "chosen by: sparing the last replica of ReplicaSet/checkout"
+		state := shop()
+		state.Nodes[0].Unschedulable = true // a single candidate needs the explanation too
+		c := newCluster(state)
+		e := preemption.Evaluator{SpareLastReplicas: true, Victims: preemption.VictimsBest, Contrast: true}
+		x, err := e.Examine(t.Context(), c, urgent(0, 1000))
+		check(t, err)
+		if text := x.Explain(); !strings.Contains(text, want) || !strings.Contains(text, "too few spare replicas") {
+			t.Errorf("the explanation is:\n%s", text)
+		}
+		if x.Exact || x.Contrast.Upstream.Delete[0].Name != "checkout" || x.Contrast.Better {
+			t.Errorf("exact: %t; %v", x.Exact, x.Contrast)
+		}
+		r, err := e.PreemptGroup(t.Context(), c, gangOf(1, 1000), preemption.BestPlacement{})
+		check(t, err)
+		if r.Exact || !strings.Contains(r.Explain(), want) {
+			t.Errorf("exact: %t, and the gang's explanation is:\n%s", r.Exact, r.Explain())
+		}
+	})
 }
 
 func TestExtenderIsNotAskedAboutASecondDecision(t *testing.T) {
@@ -242,7 +244,6 @@ func TestTheWorstOutageIsAvoided(t *testing.T) {
 	wantVictims(t, e, state, 1200, "cache", "web-1")
 }
 
-// The rule asks about copies of the stuck pod, which the cluster does not know.
 func TestLastReplicaIsSparedBesideAStuckPod(t *testing.T) {
 	state := shop()
 	state.Queues, state.Pods[2].Termination, state.Pods[2].TerminatesAt = []*preemption.Queue{{Name: "team"}}, preemption.TerminatingOther, time.Unix(1, 0)
@@ -251,33 +252,35 @@ func TestLastReplicaIsSparedBesideAStuckPod(t *testing.T) {
 
 // The decision for checkout's node is made again. Each row says what the examination then reports of node-0.
 func TestWhyANodeIsNoCandidateOfTheSecondDecision(t *testing.T) {
-	veto := func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) (s preemption.Status) {
-		if victims[0].Pods[0].Name == "api-1" {
-			s = preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"a veto"}}
-		}
-		return s
-	}
-	for _, row := range []struct {
-		name, node, want string
-		e                preemption.Evaluator
-	}{
-		{name: "a last replica", node: "cart", want: "too few spare replicas"},
-		{name: "a spare replica", node: "api-1", want: "Insufficient cpu"},
-		{name: "it never was one", node: "cart, db critical, mail critical", want: "Insufficient cpu"},
-		{name: "Accept refuses the substitute", node: "api-1, cart", want: "a veto", e: preemption.Evaluator{Accept: veto}},
-		{name: "a PDB protects it", node: "db-1, cart", want: preemption.ReasonProtectedBy, e: preemption.Evaluator{Budgets: preemption.BudgetsRespected}},
-	} {
-		t.Run(row.name, func(t *testing.T) {
-			state := fullNodes(row.node, "api-0 critical, db-0 critical", "api-2", "checkout")
-			protect(&state, "db", 0)
-			state.Pods[len(state.Pods)-1].Owner, row.e.SpareLastReplicas = preemption.Owner{}, true
-			x, err := row.e.Examine(t.Context(), fixture.NewCluster(t, state), urgent(0, 600))
-			check(t, err)
-			if x.DecidedBy != "sparing pod /checkout, which has no owner to replace it" || !strings.Contains(x.Nodes[0].Status.Message(), row.want) {
-				t.Errorf("the node's status is %v, want %q:\n%s", x.Nodes[0].Status, row.want, x.Explain())
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		veto := func(_ *preemption.Pod, _ *preemption.Node, victims []*preemption.Victim) (s preemption.Status) {
+			if victims[0].Pods[0].Name == "api-1" {
+				s = preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"a veto"}}
 			}
-		})
-	}
+			return s
+		}
+		for _, row := range []struct {
+			name, node, want string
+			e                preemption.Evaluator
+		}{
+			{name: "a last replica", node: "cart", want: "too few spare replicas"},
+			{name: "a spare replica", node: "api-1", want: "Insufficient cpu"},
+			{name: "it never was one", node: "cart, db critical, mail critical", want: "Insufficient cpu"},
+			{name: "Accept refuses the substitute", node: "api-1, cart", want: "a veto", e: preemption.Evaluator{Accept: veto}},
+			{name: "a PDB protects it", node: "db-1, cart", want: preemption.ReasonProtectedBy, e: preemption.Evaluator{Budgets: preemption.BudgetsRespected}},
+		} {
+			t.Run(row.name, func(t *testing.T) {
+				state := fullNodes(row.node, "api-0 critical, db-0 critical", "api-2", "checkout")
+				protect(&state, "db", 0)
+				state.Pods[len(state.Pods)-1].Owner, row.e.SpareLastReplicas = preemption.Owner{}, true
+				x, err := row.e.Examine(t.Context(), newCluster(state), urgent(0, 600))
+				check(t, err)
+				if x.DecidedBy != "sparing pod /checkout, which has no owner to replace it" || !strings.Contains(x.Nodes[0].Status.Message(), row.want) {
+					t.Errorf("the node's status is %v, want %q:\n%s", x.Nodes[0].Status, row.want, x.Explain())
+				}
+			})
+		}
+	})
 }
 
 // The second decision has a sample of its own. In the first cluster it goes past cart, which it spares. In the second it ends
@@ -299,15 +302,17 @@ func TestSecondDecisionReportsItsOwnSample(t *testing.T) {
 	}
 }
 
-// Checkout is a borrower. Sparing it costs a pod of the preemptor's own queue, which tenants rank first.
+// All other pods borrow too. Sparing checkout costs an older one.
 func TestContrastAmongTenantsGoesByTheirOrders(t *testing.T) {
-	state := shop()
-	state.Queues, state.Pods[3].Queue = []*preemption.Queue{{Name: "ads", Guarantee: preemption.Resources{preemption.CPU: 9000}}, {Name: "lab"}}, "lab"
-	p := urgent(0, 1000)
-	p.Queue, state.Pods[0].Queue, state.Pods[1].Queue, state.Pods[2].Queue = "ads", "ads", "ads", "ads"
-	r, err := (&preemption.Evaluator{SpareLastReplicas: true, Contrast: true}).Preempt(t.Context(), fixture.NewCluster(t, state), p)
-	check(t, err)
-	if !strings.HasSuffix(r.Contrast.String(), "; that is better by: no victim in its own queue") {
-		t.Errorf("%v are evicted, and %v", r.Delete, r.Contrast)
-	}
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		state := shop()
+		state.Queues, state.Pods[3].Queue = []*preemption.Queue{{Name: "ads", Guarantee: preemption.Resources{preemption.CPU: 9000}}, {Name: "lab"}}, "lab"
+		p := urgent(0, 1000)
+		p.Queue, state.Pods[0].Queue, state.Pods[1].Queue, state.Pods[2].Queue = "ads", "lab", "lab", "lab"
+		r, err := (&preemption.Evaluator{SpareLastReplicas: true, Contrast: true}).Preempt(t.Context(), newCluster(state), p)
+		check(t, err)
+		if !strings.HasSuffix(r.Contrast.String(), "; that is better by: "+preemption.LatestStart.Name) {
+			t.Errorf("%v are evicted, and %v", r.Delete, r.Contrast)
+		}
+	})
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/testkit/fixture"
 )
 
 // fullNodes makes a node of 1200 millicores from each list of pods, which share it equally. The pod web-1 is a replica
@@ -68,24 +67,26 @@ func TestUniqueAndNotReadyNeedASetting(t *testing.T) {
 
 // The original has built its index of replicas before it is cloned.
 func TestReadinessChangesOnlyTheClusterThatIsUpdated(t *testing.T) {
-	state := fullNodes("api-1", "api-2", "checkout")
-	original, e := fixture.NewCluster(t, state), preemption.Evaluator{SpareLastReplicas: true}
-	want := func(c *preemption.Cluster, victim string) {
-		t.Helper()
-		r, err := e.Preempt(t.Context(), c, urgent(0, 1200))
-		check(t, err)
-		if got := fmt.Sprint(r.Delete); got != "[/"+victim+"]" {
-			t.Errorf("%s is evicted, want %s", got, victim)
+	underBothRules(t, func(t *testing.T, newCluster clusterMaker) {
+		state := fullNodes("api-1", "api-2", "checkout")
+		original, e := newCluster(state), preemption.Evaluator{SpareLastReplicas: true}
+		want := func(c *preemption.Cluster, victim string) {
+			t.Helper()
+			r, err := e.Preempt(t.Context(), c, urgent(0, 1200))
+			check(t, err)
+			if got := fmt.Sprint(r.Delete); got != "[/"+victim+"]" {
+				t.Errorf("%s is evicted, want %s", got, victim)
+			}
 		}
-	}
-	want(original, "api-2")
-	clone, unready := original.Clone(), state.Pods[0].Clone()
-	unready.NotReady = true
-	check(t, clone.UpdatePod(unready))
-	want(clone, "api-1")
-	want(original, "api-2")
-	check(t, clone.UpdatePod(state.Pods[0]))
-	want(clone, "api-2")
+		want(original, "api-2")
+		clone, unready := original.Clone(), state.Pods[0].Clone()
+		unready.NotReady = true
+		check(t, clone.UpdatePod(unready))
+		want(clone, "api-1")
+		want(original, "api-2")
+		check(t, clone.UpdatePod(state.Pods[0]))
+		want(clone, "api-2")
+	})
 }
 
 // api-1 has been evicted. It counts as lost once, whether or not the cluster shows that yet.
