@@ -1,6 +1,7 @@
 package kube_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -56,4 +57,70 @@ func TestAPDBWithAnInvalidSelectorCoversNoPod(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The sweep's pending pods have never run. So its youngest pod goes, and not the only pod of a training of 70 hours.
+func TestABacklogIsNoLoss(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind    string
+		pending int
+		gates   []v1.PodSchedulingGate
+	}{
+		"of a Job":          {kind: "Job", pending: 5},
+		"of gated replicas": {kind: "ReplicaSet", pending: 2, gates: []v1.PodSchedulingGate{{Name: "example.com/queue"}}},
+		"without a backlog": {kind: "Job"},
+	} {
+		inLab(t, name, func(l *lab) {
+			l.node(4, l.pod("Job", "training-0", 4, 70*time.Hour))
+			for i := range 3 {
+				l.node(4, l.pod(c.kind, fmt.Sprint("sweep-", i), 4, time.Duration(5-i)*time.Minute))
+			}
+			for i := range c.pending {
+				p := l.pod(c.kind, fmt.Sprint("sweep-p", i), 4, 0)
+				p.Spec.SchedulingGates = c.gates
+				l.put(p)
+			}
+			l.arrive(1, time.Minute)
+			l.want("sweep-2")
+		})
+	}
+}
+
+func TestABurstIsSharedAmongServices(t *testing.T) {
+	inLab(t, "three pods", func(l *lab) {
+		for i := range 6 {
+			l.node(4, l.pod("ReplicaSet", fmt.Sprint("search-", i), 4, time.Duration(90-i)*time.Hour))
+		}
+		l.webs(3)
+		l.arrive(3, time.Minute)
+		l.want("web-02", "search-5", "search-4")
+	})
+}
+
+func TestRunsThatFailWithAnyPodAreNotSpared(t *testing.T) {
+	inLab(t, "a burst ends two trainings", func(l *lab) {
+		for i := range 8 {
+			l.node(4, l.pod("PyTorchJob", fmt.Sprintf("run%d-%d", i/2, i%2), 4, time.Duration(40-i/2*10)*time.Hour))
+		}
+		l.arrive(4, time.Minute)
+		l.want("run2-0", "run2-1", "run3-0", "run3-1")
+	})
+	inLab(t, "the new workflow goes", func(l *lab) {
+		l.node(4, l.pod("Workflow", "new-0", 4, time.Minute))
+		l.node(4, l.pod("Workflow", "long-0", 4, 14*time.Hour))
+		l.node(4, l.pod("Workflow", "long-1", 4, 15*time.Hour))
+		l.arrive(1, time.Minute)
+		l.want("new-0")
+	})
+}
+
+// All executors would end with their driver.
+func TestExecutorsGoBeforeTheirDriver(t *testing.T) {
+	inLab(t, "a Job owns the driver", func(l *lab) {
+		l.node(4, l.pod("Job", "etl-driver", 4, 10*time.Minute))
+		l.node(4, l.pod("Pod", "etl-driver-0", 2, 5*time.Minute), l.pod("Pod", "etl-driver-1", 2, 5*time.Minute))
+		l.node(4, l.pod("Pod", "etl-driver-2", 2, 4*time.Minute), l.pod("Pod", "etl-driver-3", 2, 4*time.Minute))
+		l.arrive(1, time.Minute)
+		l.want("etl-driver-2", "etl-driver-3")
+	})
 }
