@@ -28,7 +28,7 @@ type memory struct {
 
 // noteEvicted keeps only what Evaluator.RecentVictims reads.
 func (m *memory) noteEvicted(p *preemption.Pod, now time.Time) {
-	m.victims = append(m.victims, &preemption.Pod{Namespace: p.Namespace, Name: p.Name, UID: p.UID, Owner: p.Owner})
+	m.victims = append(m.victims, &preemption.Pod{Namespace: p.Namespace, Name: p.Name, UID: p.UID, Owner: p.Owner, Labels: p.Labels})
 	m.evictedAt = append(m.evictedAt, now)
 }
 

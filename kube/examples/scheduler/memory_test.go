@@ -12,6 +12,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube/internal/fixture"
+	"example.com/preemption/kube/stable"
 )
 
 var errDenied = fmt.Errorf("evict: %w", apierrors.NewForbidden(v1.Resource("pods"), "cheap", errors.New("denied")))
@@ -56,6 +57,24 @@ func TestJobIsNotEvictedAgainWithinAnHour(t *testing.T) {
 		if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != want {
 			t.Errorf("after %v: victims %s, want %s", ago, got, want)
 		}
+	}
+}
+
+// The library tells the ReplicaSets of one Deployment by a label, which a recent victim has to keep.
+func TestARecentVictimCountsForItsDeployment(t *testing.T) {
+	replica := func(node, deployment string) *v1.Pod {
+		pod := replica(node, deployment+"-5d8f", "-"+node, "4")
+		pod.Labels = map[string]string{"pod-template-hash": "5d8f"}
+		return pod
+	}
+	earlier, err := stable.Pod(preemption.Release134, replica("c", "first"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := offline(t, replica("a", "first"), replica("b", "second"), fixture.PodOn("", "urgent", 9, "cpu", "4"))
+	s.memory.noteEvicted(earlier, time.Now())
+	if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != "[default/second-5d8f-b]" {
+		t.Errorf("victims %s, want the pod of the second Deployment", got)
 	}
 }
 
