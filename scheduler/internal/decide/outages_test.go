@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -16,14 +17,21 @@ import (
 // mixedPods returns one to four pods on a node, from a few workloads of all kinds.
 func mixedPods(chance *rand.Rand, node string) (pods []*v1.Pod) {
 	oneIn := func(n int) bool { return chance.IntN(n) == 0 }
-	kinds := []string{"", "Job", "DaemonSet", "StatefulSet", "ReplicaSet", "ReplicaSet", "ReplicaSet", "ReplicaSet", "ReplicaSet"}
+	kinds := []string{"", "Job", "DaemonSet", "StatefulSet", "Workflow", "PyTorchJob", "Pod", "ReplicaSet", "ReplicaSet", "ReplicaSet", "ReplicaSet", "ReplicaSet", "ReplicaSet", "ReplicaSet"}
 	for i := range 1 + chance.IntN(4) {
 		pod := jobPod(fmt.Sprint("p", i), node)
 		pod.Namespace, pod.Spec.Priority = "shop", new([]int32{-10, -5, 0, 0, 10}[chance.IntN(5)])
 		owner := &pod.OwnerReferences[0]
 		owner.Kind, owner.Name = kinds[chance.IntN(len(kinds))], fmt.Sprint("w", chance.IntN(2))
-		if owner.Kind == "" {
+		switch {
+		case owner.Kind == "":
 			pod.OwnerReferences = nil
+		case owner.Kind == "Pod":
+			owner.Name = []string{"p0-a", "p0-b"}[chance.IntN(2)]
+		case owner.Kind == "ReplicaSet" && !oneIn(4): // one of two revisions of a Deployment
+			hash := fmt.Sprint("h", chance.IntN(2))
+			owner.Name += "-" + hash
+			pod.Labels = map[string]string{appsv1.DefaultDeploymentUniqueLabelKey: hash}
 		}
 		if !oneIn(8) {
 			pod.Status.StartTime = new(metav1.Unix(1+chance.Int64N(5), 0))
@@ -71,8 +79,8 @@ func TestHarmAgreesWithTheLibrary(t *testing.T) {
 		}
 		cluster, err := preemption.NewCluster(state)
 		check(err)
-		choose := func(spare bool) string {
-			e := preemption.Evaluator{SpareLastReplicas: spare, RecentVictims: d.siblings.recent.list()}
+		choose := func(spare bool, recent []*preemption.Pod) string {
+			e := preemption.Evaluator{SpareLastReplicas: spare, RecentVictims: recent}
 			r, err := e.Preempt(t.Context(), cluster, urgent)
 			check(err)
 			return r.Node.Name
@@ -82,9 +90,13 @@ func TestHarmAgreesWithTheLibrary(t *testing.T) {
 			c.harm = d.harmBy(on[node])
 			return c
 		}
-		first := choose(false)
+		grave := func(node string) int { return len(costOn(node).harm.outages) + len(costOn(node).harm.unique) }
+		first, unshared := choose(false, d.siblings.recent.list()), choose(false, nil)
+		if grave(first) > grave(unshared) { // with the rule, a burst is not shared at that price
+			first = unshared
+		}
 		was, other := costOn(first), costOn(map[string]string{"a": "b", "b": "a"}[first])
-		moved := choose(true) != first
+		moved := choose(true, d.siblings.recent.list()) != first
 		if moved != other.spares(was) {
 			t.Fatalf("seed %d: the library moves from %+v to %+v: %t", seed, was, other, moved)
 		}
