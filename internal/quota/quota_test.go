@@ -73,10 +73,11 @@ func TestUsage(t *testing.T) {
 	u := NewUsage(example(t))
 	u.Add(train, []int64{12, 5}, +1)
 	u.Add(serve, []int64{0, 1}, +1)
-	carried, ok := u.Carry(example(t, Queue{Name: "new", Parent: "org"}))
-	if _, more := u.Carry(example(t, Queue{Name: "new", Limit: map[string]int64{"memory": 1}})); !ok || more {
-		t.Fatalf("Carry reports %t for the same resources and %t for another", ok, more)
+	larger := example(t, Queue{Name: "new", Parent: "org"})
+	if same, more := u.CountsAs(larger), u.CountsAs(example(t, Queue{Name: "new", Limit: map[string]int64{"memory": 1}})); !same || more {
+		t.Fatalf("CountsAs reports %t for the same resources and %t for another", same, more)
 	}
+	carried := u.Carry(larger)
 	clone := u.Clone()
 	u.Add(train, []int64{12, 5}, -1)
 	for _, u := range []Usage{clone, carried} {

@@ -15,10 +15,18 @@ type Usage struct {
 // A sum has 128 bits: the requests of a whole cluster may exceed 64.
 type sum struct{ high, low uint64 }
 
+func sumOf(amount int64) sum { return sum{uint64(amount >> 63), uint64(amount)} }
+
 func (s *sum) add(o sum) {
 	var carry uint64
 	s.low, carry = bits.Add64(s.low, o.low, 0)
 	s.high += o.high + carry
+}
+
+func (s *sum) subtract(o sum) {
+	var borrow uint64
+	s.low, borrow = bits.Sub64(s.low, o.low, 0)
+	s.high -= o.high + borrow
 }
 
 // minus returns the difference to an amount that is not negative, at most the largest int64.
@@ -37,21 +45,17 @@ func NewUsage(t *Tree) Usage { return Usage{t, make([]sum, t.Len()*len(t.resourc
 func (u Usage) Clone() Usage { return Usage{u.Tree, slices.Clone(u.sums)} }
 
 // Carry returns the usage of another tree in which each leaf uses what the leaf of its name does
-// here. It reports false if that tree has a resource that this one does not count.
-func (u Usage) Carry(t *Tree) (Usage, bool) {
+// here. The trees have to count the same resources; see [Tree.CountsAs].
+func (u Usage) Carry(t *Tree) Usage {
 	next := NewUsage(t)
-	for r, name := range t.resources {
-		was := slices.Index(u.resources, name)
-		if was < 0 {
-			return Usage{}, false
-		}
+	for r := range t.resources {
 		for q, name := range t.names {
 			if old, known := u.numbers[name]; known && !u.inner[old] {
-				next.addUp(q, r, u.at(old, was))
+				next.addUp(q, r, u.at(old, r))
 			}
 		}
 	}
-	return next, true
+	return next
 }
 
 func (u Usage) at(q, r int) sum { return u.sums[q*len(u.resources)+r] }
@@ -67,7 +71,7 @@ func (u Usage) Add(leaf int, amounts []int64, sign int64) {
 	for r, amount := range amounts {
 		amount *= sign
 		if amount != 0 {
-			u.addUp(leaf, r, sum{uint64(amount >> 63), uint64(amount)})
+			u.addUp(leaf, r, sumOf(amount))
 		}
 	}
 }
@@ -80,10 +84,18 @@ func (u Usage) OverGuarantee(q, r int) int64 { return u.at(q, r).minus(u.Guarant
 
 // OverWithout is OverGuarantee without a part of the usage.
 func (u Usage) OverWithout(part Usage, q, r int) int64 {
-	rest, less := u.at(q, r), part.at(q, r)
-	var borrow uint64
-	rest.low, borrow = bits.Sub64(rest.low, less.low, 0)
-	rest.high -= less.high + borrow
+	rest := u.at(q, r)
+	rest.subtract(part.at(q, r))
+	return rest.minus(u.Guarantee(q, r))
+}
+
+// OverWithoutBoth is OverWithout, and leaves out a further part of the queue's use.
+func (u Usage) OverWithoutBoth(part Usage, further Part, q, r int) int64 {
+	rest := u.at(q, r)
+	rest.subtract(part.at(q, r))
+	if further != nil {
+		rest.subtract(further[r])
+	}
 	return rest.minus(u.Guarantee(q, r))
 }
 

@@ -25,6 +25,7 @@ func planOf(t *testing.T) *reclaim.Plan {
 	use.Add(other, []int64{100}, +1)
 	plan := reclaim.NewPlan(use, quota.NewUsage(tree), reclaim.Preemptor{
 		Queue: home, Wanted: one, Evictable: func() []int64 { return one },
+		Teammates: new(problem),
 	})
 	plan.Request(one, +1)
 	return plan

@@ -19,8 +19,7 @@ import (
 //
 // The law is narrower where a nominee may leave a node on which it could wait. With tenants each is planned afresh, and with
 // WaitFor one may step aside. Pods can then keep taking each other's places, as docs/tenants.md and docs/waiting.md say.
-// They can also displace each other in a circle if the guarantees exceed the cluster, as running pods do in the suite of
-// tenants. Together that has to stay rare, and nothing else may keep the nominations changing.
+// That has to stay rare, and nothing else may keep the nominations changing.
 func TestNominationsComeToRest(t *testing.T) {
 	t.Parallel()
 	teams := []*preemption.Queue{
@@ -176,24 +175,13 @@ func (s *rollouts) passUntilRest() {
 		case !p.renominated:
 			return
 		case repeatsFrom < 0:
-		case lastMove >= repeatsFrom && (len(s.cluster.Queues()) > 0 || s.evaluator.WaitFor != nil), s.guaranteesExceedCapacity():
+		case lastMove >= repeatsFrom && (len(s.cluster.Queues()) > 0 || s.evaluator.WaitFor != nil):
 			s.chased = true
 			return
 		default:
 			s.t.Fatalf("seed %d: nothing happens, but the nominations keep changing: %v", s.seed, earlier)
 		}
 	}
-}
-
-func (s *rollouts) guaranteesExceedCapacity() bool {
-	var excess int64
-	for _, q := range s.cluster.Queues() {
-		excess += q.Guarantee["gpu"]
-	}
-	for _, n := range s.cluster.Nodes() {
-		excess -= n.Allocatable["gpu"]
-	}
-	return excess > 0
 }
 
 // A passReport says what the decisions of one pass have done.
