@@ -14,8 +14,24 @@ type teammate struct {
 	priority int32
 }
 
+// prioritiesInTeams returns the priority at which each running pod counts beside its teammates. For a group with DisruptAll
+// that is the highest of its pods.
+func (t *tenants) prioritiesInTeams() map[*preemption.Pod]int32 {
+	priorities := make(map[*preemption.Pod]int32)
+	for _, u := range t.units {
+		highest := int32(math.MinInt32)
+		for _, p := range u.Pods {
+			highest = max(highest, t.alone(p).Priority)
+		}
+		for _, p := range u.Pods {
+			priorities[p] = highest
+		}
+	}
+	return priorities
+}
+
 // evictableTeammates lists what the gang could evict in a queue, whatever the priorities: Eligible accepts it, and so do
-// the PDBs, which are charged from the lowest priority upwards. An elastic group's pods go one by one, at its highest priority.
+// the PDBs, which are charged from the lowest priority upwards. An elastic group's pods go one by one.
 func (t *tenants) evictableTeammates(queue string) []teammate {
 	if list, known := t.lower[queue]; known {
 		return list
@@ -26,10 +42,7 @@ func (t *tenants) evictableTeammates(queue string) []teammate {
 		if len(pods) == 0 || slices.ContainsFunc(pods, func(p *preemption.Pod) bool { return p.Queue != queue }) {
 			continue
 		}
-		priority := int32(math.MinInt32)
-		for _, p := range pods {
-			priority = max(priority, t.alone(p).Priority)
-		}
+		priority := t.inTeam[pods[0]]
 		if u.minimum == 0 {
 			all = append(all, teammate{u.Victim, priority})
 			continue
@@ -65,14 +78,17 @@ func (t *tenants) withoutLowerTeammates(pods []*preemption.Pod, queue string, pr
 	return slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool { return lower[p] })
 }
 
-// shielded is the rank rule. Unless the gang has a higher priority, some pods of another queue have to borrow beside the
-// others even without their lower teammates.
-func (t *tenants) shielded(pods []*preemption.Pod, priority int32, others, placed []*preemption.Pod) bool {
-	if priority < t.gang.Priority || !t.needsClaim() {
-		return false
-	}
-	peers := slices.DeleteFunc(t.withoutLowerTeammates(others, pods[0].Queue, priority), func(p *preemption.Pod) bool {
-		return slices.Contains(pods, p)
+// rankProtects is the rank rule for one of a plan's victims. Its team's victims of at least its priority are gone.
+func (t *tenants) rankProtects(victim []*preemption.Pod, gone podSet, placed []*preemption.Pod) bool {
+	queue, priority := victim[0].Queue, t.inTeam[victim[0]]
+	others := slices.DeleteFunc(t.left(nil), func(p *preemption.Pod) bool {
+		return gone[p] && p.Queue == queue && t.inTeam[p] >= priority
 	})
-	return t.guaranteed(pods, t.useBy(peers), placed)
+	return t.fitsBesidePeers(victim, priority, others, placed)
+}
+
+// fitsBesidePeers reports whether some pods of another queue would not borrow beside the others, if their lower
+// teammates were left out. That protects them only from a gang that needs a claim.
+func (t *tenants) fitsBesidePeers(pods []*preemption.Pod, priority int32, others, placed []*preemption.Pod) bool {
+	return t.needsClaim() && t.guaranteed(pods, t.useBy(t.withoutLowerTeammates(others, pods[0].Queue, priority)), placed)
 }
