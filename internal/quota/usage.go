@@ -89,6 +89,13 @@ func (u Usage) OverWithout(part Usage, q, r int) int64 {
 	return rest.minus(u.Guarantee(q, r))
 }
 
+// OverWithoutPart is OverGuarantee without a part of the queue's use.
+func (u Usage) OverWithoutPart(part Part, q, r int) int64 {
+	rest := u.at(q, r)
+	rest.subtract(part[r])
+	return rest.minus(u.Guarantee(q, r))
+}
+
 // OverWithoutBoth is OverWithout, and leaves out a further part of the queue's use.
 func (u Usage) OverWithoutBoth(part Usage, further Part, q, r int) int64 {
 	rest := u.at(q, r)

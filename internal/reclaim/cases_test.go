@@ -31,16 +31,16 @@ func planOf(t *testing.T) *reclaim.Plan {
 	return plan
 }
 
-func TestOwnVictimPaysOnlyForTheWeakClaim(t *testing.T) {
+func TestOwnVictimPaysForNoClaim(t *testing.T) {
 	plan := planOf(t)
+	plan.Teammates = &problem{pods: []pod{{queue: home, holds: amounts{1}, priority: -1}}}
 	rules := reclaim.Quota{Plan: plan, Worker: []int64{1}}
 	againstLower, againstEqual := plan.Term(other, true, true), plan.Term(other, true, false)
-	if rules.Shortfall(againstLower) == 0 {
-		t.Error("the queue is over its guarantee, but nothing is missing")
-	}
-	plan.Take(&reclaim.Eviction{Queue: home, Freed: []int64{1}, Unit: []int64{1}, Lower: true})
-	if weak, strict := rules.Shortfall(againstLower), rules.Shortfall(againstEqual); weak != 0 || strict == 0 {
-		t.Errorf("after an own victim %d is missing against a lower priority and %d against an equal one", weak, strict)
+	for _, victims := range [][]*reclaim.Eviction{nil, {{Queue: home, Freed: []int64{1}, Unit: []int64{1}, Lower: true}}} {
+		plan.Reset(victims)
+		if weak, strict := rules.Shortfall(againstLower), rules.Shortfall(againstEqual); weak != 0 || strict == 0 {
+			t.Errorf("after %d own victims %d is missing against a lower priority and %d against an equal one", len(victims), weak, strict)
+		}
 	}
 }
 
