@@ -38,7 +38,8 @@ func TestCheckGangFindsFaults(t *testing.T) {
 		{3, "b0 b2 b3", "rule: limit"},
 		{1, "b2", "rule: minimum"},
 		{1, "a5", "rule: priority"},
-		{2, "b0 b1", "rule: claim"},
+		{2, "b0 b1", ""},
+		{2, "c6 b0", "rule: claim"},
 		{1, "c6", "rule: borrowed"},
 		{3, "a4", "rule: stay"},
 	} {

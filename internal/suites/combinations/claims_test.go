@@ -89,13 +89,15 @@ func TestLimitOfZeroAdmitsNobody(t *testing.T) {
 		preemption.OutcomeUnhelpful)
 }
 
-// The team is over its guarantee, and has a claim to node b once it has evicted its own pods on node a. Pending pods
+// The team's parent caps it, and has a claim to node b once the sibling's pods on node a are evicted. Pending pods
 // make that look like many evictions, which must not end in a refusal that is called exact.
 func TestPendingPodsDoNotHideAClaimFromTheExactSearch(t *testing.T) {
 	for _, pending := range list(0, 200) {
 		s := state{
-			Nodes: machines("a", "b"), Queues: list(queue("ads", gpus(1)), queue("lab", nil)),
-			Pods: append(pods(2, "own", "ads", "a", 1, gpus(4)), pod("borrower", "lab", "b", 5, gpus(8))),
+			Nodes: machines("a", "b"), Queues: list(
+				queue("ml", gpus(1)), below("ml", queue("ads", gpus(8))), below("ml", queue("search", nil)), queue("lab", nil),
+			),
+			Pods: append(pods(2, "sibling", "search", "a", 1, gpus(4)), pod("borrower", "lab", "b", 5, gpus(8))),
 		}
 		s.Pods = append(s.Pods, pods(pending, "waiting", "ads", "", 1, gpus(1))...)
 		train := pod("train", "ads", "", 10, gpus(1))
@@ -105,19 +107,21 @@ func TestPendingPodsDoNotHideAClaimFromTheExactSearch(t *testing.T) {
 	}
 }
 
-// Ads is far over its guarantee, and the PDB of its pods allows nothing. Evicting the borrower would save one of them,
-// but the claim to it would cost eight more.
-func TestNoClaimIsEarnedIfFewerOwnPodsWillDo(t *testing.T) {
+// Lab has taken the parent of ads far over its guarantee, and the PDB of its pods allows nothing. Evicting the borrower would
+// save one of them, but the claim to it would cost eight more.
+func TestNoClaimIsEarnedIfFewerSiblingsPodsWillDo(t *testing.T) {
 	for _, elsewhere := range list(10, 0) {
-		s := state{Nodes: list(node("large", gpus(int64(13-elsewhere)))), Queues: list(queue("ads", justGPUs(5)), queue("lab", nil))}
+		s := state{Nodes: list(node("large", gpus(int64(13-elsewhere)))), Queues: list(
+			queue("ml", justGPUs(5)), below("ml", queue("ads", justGPUs(8))), below("ml", queue("lab", nil)), queue("web", nil),
+		)}
 		for i := range elsewhere {
 			s.Nodes = append(s.Nodes, node(fmt.Sprint("small", i), gpus(1)))
 		}
-		s.Pods = append(onEach(s.Nodes[1:], 1, "ads", 0, gpus(1)), pods(12-elsewhere, "ads", "ads", "large", 0, gpus(1))...)
+		s.Pods = append(onEach(s.Nodes[1:], 1, "lab", 0, gpus(1)), pods(12-elsewhere, "lab", "lab", "large", 0, gpus(1))...)
 		for _, p := range s.Pods {
 			p.Namespace, p.Labels = "apps", map[string]string{"app": "0"}
 		}
-		s.Pods, s.DisruptionBudgets = append(s.Pods, pod("borrower", "lab", "large", 0, gpus(1))), list(appPDB(0, 0))
-		wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), pod("urgent", "ads", "", 100, gpus(2))), "ads", "ads")
+		s.Pods, s.DisruptionBudgets = append(s.Pods, pod("borrower", "web", "large", 0, gpus(1))), list(appPDB(0, 0))
+		wantDeleted(t, askEveryWay(t, byDefault, cluster(t, s), pod("urgent", "ads", "", 100, gpus(2))), "lab", "lab")
 	}
 }

@@ -41,14 +41,17 @@ func protectEachApp(s *state) {
 	}
 }
 
-// earningAClaim has full nodes with one pod of ads and three of research each. Ads is far over its guarantee, so
-// its preemptor has to evict many of its own pods before it may reclaim.
+// earningAClaim has full nodes with one pod of lab and three of research each. Lab has taken its parent far over the
+// guarantee, which caps its sibling ads too. So the preemptor of ads has to evict many pods of lab before it may evict in research.
 func earningAClaim(nodes int) (state, *preemption.Pod) {
 	r := rand.New(rand.NewPCG(2, 0))
-	s := state{Queues: list(queue("ads", justGPUs(int64(nodes)*10/3)), queue("research", nil))}
+	s := state{Queues: list(
+		queue("ml", justGPUs(int64(nodes)*10/3)), below("ml", queue("ads", justGPUs(1000))), below("ml", queue("lab", nil)),
+		queue("research", nil),
+	)}
 	for i := range nodes {
 		name, used := fmt.Sprint("n", i), int64(0)
-		for _, team := range list("ads", "research", "research", "research") {
+		for _, team := range list("lab", "research", "research", "research") {
 			p := pod(fmt.Sprint("p", len(s.Pods)), team, name, r.Int32N(3), gpus(1+r.Int64N(10)))
 			p.Namespace, p.Labels = "apps", map[string]string{"app": fmt.Sprint(r.IntN(claimApps))}
 			s.Pods, used = append(s.Pods, p), used+p.Requests[gpu]
@@ -113,14 +116,14 @@ func TestViolationsAmongQueuesAreThoseOfCountViolations(t *testing.T) {
 	}
 }
 
-// No pod of ads may go without violating a PDB, so the search begins with the borrowers on the node. It spends all its
-// steps on ways to earn the claim to them. The reprieve sees that two pods of ads on the node are enough.
+// No pod of lab may go without violating a PDB, so the search begins with the borrowers on the node. It spends all its
+// steps on ways to earn the claim to them. The reprieve sees that two pods of lab on the node are enough.
 func TestSearchThatIsCutShortIsNoWorseThanTheReprieve(t *testing.T) {
 	s, p := earningAClaim(30)
-	s.Pods = append(s.Pods, pods(3, "near", "ads", "n0", 5, gpus(4))...)
+	s.Pods = append(s.Pods, pods(3, "near", "lab", "n0", 5, gpus(4))...)
 	s.Nodes[0].Allocatable[gpu] += 12
 	for _, running := range s.Pods {
-		if running.Queue == "ads" {
+		if running.Queue == "lab" {
 			running.Namespace, running.Labels = "apps", map[string]string{"app": "0"}
 		}
 	}

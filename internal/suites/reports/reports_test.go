@@ -191,24 +191,28 @@ func TestTwoTeamsReclaimAtOnce(t *testing.T) {
 	})
 }
 
-// The other team borrows too little to help, or cannot be reclaimed from. Only the needed own pods may go.
+// The other team borrows one pod, which goes only if its priority is lower. Beyond that, only the needed own pods may go.
 func TestOwnVictimsAreMinimal(t *testing.T) {
 	vary(t, func(s *scene, scale int) string {
 		nodes, want := s.between(2, 5)*scale, 1<<s.between(1, 2)
+		others, borrowed := 100, 0
+		if s.IntN(2) == 0 {
+			others, borrowed = 0, 2
+		}
 		for range nodes {
 			n := s.node()
 			for range 3 {
 				s.pod(n, "own", 10, 2)
 			}
-			s.pod(n, "other", 0, 2)
+			s.pod(n, "other", others, 2)
 		}
 		s.Queues = []*preemption.Queue{
 			{Name: "own", Guarantee: gpus(2 * nodes)}, {Name: "other", Guarantee: gpus(2*nodes - 2)}, {Name: "idle", Guarantee: gpus(4*nodes + 2)},
 		}
 		p := s.pod(nil, "own", 100, want)
 		s.build()
-		if got := lost(s.decide(p).Delete); got["own"] != want || got["other"] != 0 {
-			return fmt.Sprintf("evicts %v, want %d of own", got, want)
+		if got := lost(s.decide(p).Delete); got["own"] != want-borrowed || got["other"] != borrowed {
+			return fmt.Sprintf("evicts %v, want %d of own and %d of other", got, want-borrowed, borrowed)
 		}
 		return ""
 	})
