@@ -240,6 +240,40 @@ func TestChoiceFollowsTheDefinition(t *testing.T) {
 	}
 }
 
+// Among tenants terminating pods are free, which the definition's orders do not know. So here each victim is replaced at once.
+func TestChoiceAmongTenantsFollowsTheDefinition(t *testing.T) {
+	t.Parallel()
+	branches := make(map[string]int)
+	for seed := range uint64(size.Of(60, 1000)) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		state := tiedCluster(r)
+		state.Queues = []*preemption.Queue{{Name: "unused"}}
+		for _, p := range state.Pods {
+			p.Termination = preemption.NotTerminating
+		}
+		c, e := fixture.NewCluster(t, state), preemption.Evaluator{Orders: preemption.DefaultOrders()}
+		if seed%3 == 0 {
+			e.Orders = slices.Insert(e.Orders, []int{1, len(e.Orders)}[r.IntN(2)], preemption.LowestCost)
+		}
+		for step := range 10 {
+			result, branch := decideAndCompare(t, fmt.Sprintf("seed %d, step %d", seed, step), e, c, urgent(step, 1000+1000*r.Int64N(2)))
+			if result == nil {
+				continue
+			}
+			branches[branch]++
+			e.RecentVictims = append(e.RecentVictims, result.Delete...)
+			for _, victim := range result.Delete {
+				next := victim.Clone()
+				next.UID += "+"
+				check(t, c.UpdatePod(next))
+			}
+		}
+	}
+	if len(branches) != 4 {
+		t.Errorf("the cases reach only these of the rule's four branches: %v", branches)
+	}
+}
+
 // decideAndCompare holds Preempt and Examine to the definition. It returns nil if there are no victims.
 func decideAndCompare(t *testing.T, where string, e preemption.Evaluator, c *preemption.Cluster, pod *preemption.Pod) (*preemption.Result, string) {
 	plain := e
@@ -316,18 +350,6 @@ func TestContrastAndCheckResultKnowTheRule(t *testing.T) {
 		}
 		check(t, preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{Evaluator: e, Most: 8}))
 	})
-}
-
-func TestTenantsIgnoreRecentVictims(t *testing.T) {
-	state, e := damagedService()
-	state.Queues = []*preemption.Queue{{Name: "team"}}
-	for name, decide := range fixture.BothWays(&e) {
-		r, err := decide(t.Context(), fixture.NewCluster(t, state), urgent(0, 1000))
-		check(t, err)
-		if r.Node.Name != "node-1" {
-			t.Errorf("%s evicts %v, want the youngest pod", name, r.Delete)
-		}
-	}
 }
 
 func TestNilEntryIsAnError(t *testing.T) {
