@@ -77,7 +77,10 @@ func (c *Cluster) canResumeAfter(turn, r *Result) bool {
 func (c *Cluster) strictestEvaluatorOf(r *Result) Evaluator {
 	onlyVictims := func(_ *Pod, v *Victim, _ *Node) bool { return slices.Contains(r.Delete, v.Pods[0]) }
 	anyPod := func(*Pod, *Victim, *Node) bool { return true }
-	for _, e := range []Evaluator{{AnyPriority: true, Eligible: onlyVictims}, {AnyPriority: true, Eligible: anyPod}} {
+	// Each pod that is eligible makes a claim easier in the preemptor's team, but in another team it shields higher pods.
+	strictest := func(p *Pod, v *Victim, n *Node) bool { return v.Pods[0].Queue != p.Queue || onlyVictims(p, v, n) }
+	for _, eligible := range []func(*Pod, *Victim, *Node) bool{strictest, anyPod, onlyVictims} {
+		e := Evaluator{AnyPriority: true, Eligible: eligible}
 		if e.allowsNominee(c, r.Preemptor, withoutTerminating(r.Victims), nil) {
 			return e
 		}
