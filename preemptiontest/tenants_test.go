@@ -61,3 +61,28 @@ func TestCheckGangFindsFaults(t *testing.T) {
 		}
 	}
 }
+
+// Ads is guaranteed 1 GPU, and only its low pod takes it over that.
+func TestCheckResultKnowsTheRankRule(t *testing.T) {
+	gpu := preemption.Resources{"gpu": 1}
+	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{"gpu": 2}}
+	urgent := &preemption.Pod{Name: "urgent", Queue: "ads", NodeName: "n", Priority: 100, Requests: gpu}
+	c, err := preemption.NewCluster(preemption.ClusterState{
+		Nodes:  []*preemption.Node{node},
+		Queues: []*preemption.Queue{{Name: "ads", Guarantee: gpu}, {Name: "web", Guarantee: gpu}},
+		Pods:   []*preemption.Pod{urgent, {Name: "low", Queue: "ads", NodeName: "n", Requests: gpu}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for priority, isLegal := range map[int32]bool{100: false, 101: true} {
+		p := &preemption.Pod{Name: "new", Queue: "web", Priority: priority, Requests: gpu}
+		r := &preemption.Result{
+			Preemptor: p, Outcome: preemption.OutcomePreempt, Node: node, Victims: []*preemption.Victim{preemption.NewPodVictim(urgent, node)},
+		}
+		err := preemptiontest.CheckResult(c, nil, p, r, preemptiontest.Settings{})
+		if (err == nil) != isLegal || err != nil && !strings.Contains(err.Error(), "rule: rank") {
+			t.Errorf("priority %d: %v; want legal: %t", priority, err, isLegal)
+		}
+	}
+}

@@ -1,10 +1,14 @@
 package tenants
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/fixture"
+	"example.com/preemption/preemptiontest"
+	"pgregory.net/rapid"
 )
 
 // slow has a pod of web that was deleted at noon, and another pod.
@@ -70,4 +74,37 @@ func TestAPodThatHasEvictedWaitsForItsVictim(t *testing.T) {
 	if r := decide(t, c, p); r.Outcome != preemption.OutcomeWaiting {
 		t.Errorf("the next outcome is %v, and it deletes %v; want it to wait", r.Outcome, r.Delete)
 	}
+}
+
+// In these worlds a running pod stops at once. Whatever a pod waits for, it has no plan without the terminating pods that
+// end at most five minutes sooner, unless that plan violates more PDBs.
+func TestNoPlanIsOverFiveMinutesSooner(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		w := newWorld(t, 4, 10)
+		w.state.AsKubeScheduler, w.state.Now = false, noon
+		for _, p := range w.state.Pods {
+			if p.NodeName != "" && w.oneIn(3) {
+				deleted(time.Duration(w.choose(5))*4*time.Minute, p)
+			}
+		}
+		c, p := w.cluster(), w.preemptor()
+		r := agree(w, &byDefault, c, p)
+		w.must(preemptiontest.CheckResult(c, nil, p, r, preemptiontest.Settings{Most: bruteForcePods}))
+		var wait time.Duration
+		for _, awaited := range r.Terminating {
+			wait = max(wait, awaited.GracePeriod)
+		}
+		if wait <= 5*time.Minute {
+			return
+		}
+		sooner := preemption.Evaluator{Victims: preemption.VictimsBest, Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+			return !slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return p.GracePeriod >= wait-5*time.Minute })
+		}}
+		other, err := sooner.Preempt(fixture.Strict(t), c, p)
+		w.must(err)
+		if other.Outcome == preemption.OutcomePreempt && other.Violations <= r.Violations {
+			t.Fatalf("it waits %v for %v, but could take %v\n%v%s", wait, r.Terminating, other.Victims, w, describe(p))
+		}
+	})
 }
