@@ -10,9 +10,9 @@ import (
 // nodes keeps only the best. This file finds them among tenants.
 
 // sparingWorkloads returns the winner of the contest, or the alternative that the rule prefers.
-func (c *contest) sparingWorkloads(winner *Candidate) *Candidate {
+func (c *contest) sparingWorkloads(winner *Candidate, orders []Order) *Candidate {
 	f := c.fast
-	others := f.alternativesTo(f.cluster, f.preemptor, winner)
+	others := f.alternativesTo(f.cluster, winner, orders)
 	if others == nil {
 		return winner
 	}
