@@ -3,6 +3,7 @@ package preemption
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"example.com/preemption/internal/best"
 )
@@ -126,7 +127,7 @@ func (m *refusals) add(a *applicant, e *Evaluator, r ruling, reason string) {
 		name = a.gang.String()
 	}
 	added := &knownRefusal{
-		applicant: a, text: name + " is ahead of it, needs no more, and was refused: " + reason, isProved: r.Exact,
+		applicant: a, text: strings.TrimPrefix(name, "/") + " is ahead of it, needs no more, and was refused: " + reason, isProved: r.Exact,
 		orders: leadingCriteria(e.Orders), eligible: m.heard.eligibleAnswers(r.Exact), waitFor: slices.Clone(m.heard.waitFor),
 	}
 	if m.byTerms == nil {
