@@ -15,9 +15,11 @@ type refusals struct {
 	cluster *Cluster
 	updates uint64 // of the cluster when the refusals were made
 	byTerms map[terms][]*knownRefusal
-	// avoidedKeys are the label keys that some pod's anti-affinity reads. It is nil until a comparison needs it.
-	avoidedKeys map[string]bool
-	heard       hookAnswers // of the decision under way
+	heard   hookAnswers // of the decision under way
+
+	// These are nil until a comparison needs them.
+	avoidedKeys map[string]bool // the label keys that some pod's anti-affinity reads
+	leaving     []int32         // the priorities of the terminating pods, sorted
 }
 
 const mostRefusals = 32 // that an applicant is compared with
@@ -26,16 +28,27 @@ type knownRefusal struct {
 	*applicant
 	text     string
 	isProved bool
+
+	needs         [][]need // by member
+	isConstrained bool
+	ownKeys       map[string]bool // the label keys that the members' constraints read
+
 	orders   []best.Criterion
 	eligible []eligibleAnswer
 	waitFor  []waitForAnswer
+}
+
+// A need is an entry of a pod's Requests. A list is read many times as fast as the map.
+type need struct {
+	name   string
+	amount int64
 }
 
 // terms are what two applicants must have in common.
 type terms struct {
 	isGang, isPatient, mayPreempt bool
 	queue, within                 string
-	// These are zero where a lower priority or a larger request surely does not help.
+	// These are zero without tenants. With them, a lower priority or a larger request can give a claim.
 	priority int32
 	size     int64
 
@@ -53,7 +66,7 @@ func (m *refusals) termsOf(a *applicant, e *Evaluator) (terms, bool) {
 	c, first := m.cluster, a.pods[0]
 	_, builtinOrders := criteria(e.Orders)
 	hasHook := e.Filters != nil || e.Statuses != nil || e.Extenders != nil || e.Accept != nil || e.Compare != nil || e.Sampling != nil
-	if hasHook || !builtinOrders || slices.ContainsFunc(a.pods, func(p *Pod) bool { return p.Queue != first.Queue || c.standsApart(p) }) {
+	if hasHook || !builtinOrders || c.standsApart(a) {
 		return terms{}, false
 	}
 	t := terms{
@@ -68,11 +81,8 @@ func (m *refusals) termsOf(a *applicant, e *Evaluator) (terms, bool) {
 	if a.gang != nil {
 		t.isGang, t.within, t.mayPreempt = true, a.gang.Within, a.gang.mayPreempt()
 	}
-	// A pod may wait for a deleted one of its own priority. Among tenants, the priority and the size also give claims.
-	if len(c.leaving) > 0 || c.follows(quotasChooseVictims) {
-		t.priority = a.priority
-	}
 	if c.follows(quotasChooseVictims) {
+		t.priority = a.priority
 		for _, amount := range first.Requests {
 			t.size += amount
 		}
@@ -80,22 +90,19 @@ func (m *refusals) termsOf(a *applicant, e *Evaluator) (terms, bool) {
 	return t, true
 }
 
-// standsApart reports whether a pod has room of its own, or a group that has a say in its decision.
-func (c *Cluster) standsApart(p *Pod) bool {
-	if len(c.nominations) > 0 && c.nominationOf(p) != "" {
+// standsApart reports whether an applicant has room of its own, or a group that has a say in its decision.
+func (c *Cluster) standsApart(a *applicant) bool {
+	if g := a.group; g != nil && (g.Parent != "" || g.elastic() || len(c.inGroup[objectKey{g.Namespace, g.Name}]) > 0) {
 		return true
 	}
-	if p.Group == "" {
-		return false
-	}
-	key := objectKey{p.Namespace, p.Group}
-	g := c.groups.pod[key]
-	return g == nil || g.Parent != "" || g.elastic() || len(c.inGroup[key]) > 0
+	return slices.ContainsFunc(a.pods, func(p *Pod) bool {
+		return p.Queue != a.pods[0].Queue || len(c.nominations) > 0 && c.nominationOf(p) != ""
+	})
 }
 
 func (m *refusals) forgetIfOutdated() {
 	if m.updates != m.cluster.updates {
-		m.updates, m.byTerms, m.avoidedKeys = m.cluster.updates, nil, nil
+		m.updates, m.byTerms, m.avoidedKeys, m.leaving = m.cluster.updates, nil, nil, nil
 	}
 }
 
@@ -130,6 +137,14 @@ func (m *refusals) add(a *applicant, e *Evaluator, r ruling, reason string) {
 		applicant: a, text: strings.TrimPrefix(name, "/") + " is ahead of it, needs no more, and was refused: " + reason, isProved: r.Exact,
 		orders: leadingCriteria(e.Orders), eligible: m.heard.eligibleAnswers(r.Exact), waitFor: slices.Clone(m.heard.waitFor),
 	}
+	added.needs, added.ownKeys = make([][]need, len(a.pods)), make(map[string]bool)
+	for i, p := range a.pods {
+		for name, amount := range p.Requests {
+			added.needs[i] = append(added.needs[i], need{name, amount})
+		}
+		added.isConstrained = added.isConstrained || p.Constraints != nil
+		p.constraints().addLabelKeys(added.ownKeys)
+	}
 	if m.byTerms == nil {
 		m.byTerms = make(map[terms][]*knownRefusal)
 	}
@@ -143,44 +158,56 @@ func (m *refusals) needsNoLess(a *applicant, r *knownRefusal) bool {
 	if a.priority > r.priority || len(a.pods) < len(r.pods) {
 		return false
 	}
-	isConstrained := func(p *Pod) bool { return p.Constraints != nil }
-	mustEqual := !r.isProved || m.cluster.follows(quotasChooseVictims) || slices.ContainsFunc(r.pods, isConstrained)
+	mustEqual := !r.isProved || r.isConstrained || m.cluster.follows(quotasChooseVictims)
 	if mustEqual && (a.priority != r.priority || len(a.pods) != len(r.pods)) {
 		return false
 	}
 	for i, refused := range r.pods {
 		p := a.pods[i]
-		if p.Priority > refused.Priority || mustEqual && (p.Priority != refused.Priority || len(p.Requests) != len(refused.Requests)) {
+		if p.Priority > refused.Priority || mustEqual && (p.Priority != refused.Priority || len(p.Requests) != len(refused.Requests)) ||
+			m.someLeaveBetween(p.Priority, refused.Priority) {
 			return false
 		}
-		for resource, amount := range refused.Requests {
-			if requested := p.Requests[resource]; requested < amount || mustEqual && requested != amount {
+		for _, need := range r.needs[i] {
+			if requested := p.Requests[need.name]; requested < need.amount || mustEqual && requested != need.amount {
 				return false
 			}
 		}
-		if !p.Constraints.equal(refused.Constraints) || !maps.Equal(p.NodeSelector, refused.NodeSelector) ||
+		if !p.Constraints.equal(refused.Constraints) || len(p.NodeSelector)+len(refused.NodeSelector) > 0 && !maps.Equal(p.NodeSelector, refused.NodeSelector) ||
 			!slices.Equal(p.Tolerations, refused.Tolerations) || !slices.Equal(p.HostPorts, refused.HostPorts) ||
-			!m.looksTheSame(p, refused, r.pods) {
+			!m.looksTheSame(p, refused, r.ownKeys) {
 			return false
 		}
 	}
-	return true
+	return !m.someLeaveBetween(a.priority, r.priority)
+}
+
+// someLeaveBetween reports whether a terminating pod may help the lower of two priorities alone, as its predecessor does.
+func (m *refusals) someLeaveBetween(lower, higher int32) bool {
+	if lower == higher {
+		return false
+	}
+	if c := m.cluster; m.leaving == nil {
+		for id := range c.leaving {
+			p := c.pods.at(id).pod
+			m.leaving = append(m.leaving, p.Priority, c.belongingOf(p).priority)
+		}
+		slices.Sort(m.leaving)
+	}
+	i, _ := slices.BinarySearch(m.leaving, lower)
+	return i < len(m.leaving) && m.leaving[i] <= higher
 }
 
 // looksTheSame reports whether every constraint takes two pods for the same. The pods of a Job differ in the label with
 // their index, which constraints seldom read.
-func (m *refusals) looksTheSame(a, b *Pod, members []*Pod) bool {
-	if a.Namespace == b.Namespace && maps.Equal(a.Labels, b.Labels) {
-		return true
-	}
+func (m *refusals) looksTheSame(a, b *Pod, ownKeys map[string]bool) bool {
 	if m.avoidedKeys == nil {
 		m.avoidedKeys = m.cluster.avoidedKeys()
 	}
-	own := make(map[string]bool)
-	for _, member := range members {
-		member.constraints().addLabelKeys(own)
+	if len(m.avoidedKeys)+len(ownKeys) == 0 {
+		return true
 	}
-	for _, keys := range []map[string]bool{m.avoidedKeys, own} {
+	for _, keys := range []map[string]bool{m.avoidedKeys, ownKeys} {
 		for key := range keys {
 			x, inA := a.Labels[key]
 			if y, inB := b.Labels[key]; x != y || inA != inB || a.Namespace != b.Namespace {
