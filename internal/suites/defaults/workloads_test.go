@@ -134,6 +134,19 @@ func TestAVictimAndItsReplacementCountOnce(t *testing.T) {
 	want(t, decide(t, build(t, full(pods...)), pod("urgent", "", 1000, 2, 0)).Delete, "api-0")
 }
 
+// The caller keeps only the names and the owner of a victim. The look-alike is a ReplicaSet that no Deployment owns.
+func TestARecentVictimNeedsNoLabelsToCountForItsDeployment(t *testing.T) {
+	for owner, victim := range map[string]string{"web-5d9c": "old-2", "www-5d9c": "web-2"} {
+		pods := list(alone("web-1", 2, revision("web", "5d9c")), alone("web-2", 1, revision("web", "5d9c")),
+			alone("old-1", 600, of("old")), alone("old-2", 500, of("old")))
+		lost := &preemption.Pod{Namespace: pods[0].Namespace, Name: "web-0", Owner: preemption.Owner{Kind: "ReplicaSet", Name: owner}}
+		e := preemption.Evaluator{RecentVictims: list(lost)}
+		r, err := e.Preempt(t.Context(), build(t, full(pods...)), pod("urgent", "", 1000, 2, 0))
+		check(t, err)
+		want(t, r.Delete, victim)
+	}
+}
+
 // No replica is spare. The recent victim stops more slowly than checkout, so only sparing takes its room.
 func TestARecentVictimThatStillRunsGoesForALastReplica(t *testing.T) {
 	report := alone("report", 600, of("report"), withGrace(time.Hour))
