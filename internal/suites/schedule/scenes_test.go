@@ -28,7 +28,7 @@ func newScene(t *testing.T, nodes int, pods ...*preemption.Pod) *scene {
 	s := &scene{T: t, Cluster: new(preemption.Cluster), now: noon}
 	for i := range nodes {
 		labels := map[string]string{"rack": fmt.Sprint(i / 2)}
-		s.must(s.AddNode(&preemption.Node{Name: fmt.Sprint("n", i), Labels: labels, Allocatable: preemption.Resources{gpu: 1}}))
+		s.must(s.AddNode(&preemption.Node{Name: fmt.Sprint("n", i), Labels: labels, Allocatable: preemption.Resources{gpu: 1, preemption.PodCount: 9}}))
 	}
 	s.add(pods...)
 	return s
@@ -150,10 +150,17 @@ func TestAPDBIsAPreferenceUnlessTheCallerSaysOtherwise(t *testing.T) {
 }
 
 func TestAHangingVictimIsGivenUpInAQuietCluster(t *testing.T) {
-	s := newScene(t, 2, pod("a", 1, "n0"), pod("b", 2, "n1"), pod("api", 9, ""))
-	s.expect("stop a")
-	s.after(150 * time.Second).expect("")
-	s.after(151 * time.Second).expect("stop b")
+	for _, asKubeScheduler := range []bool{false, true} {
+		s := newScene(t, 2, pod("a", 1, "n0"), pod("b", 2, "n1"), pod("api", 9, ""))
+		state := s.State()
+		state.AsKubeScheduler = asKubeScheduler
+		var err error
+		s.Cluster, err = preemption.NewCluster(state)
+		s.must(err)
+		s.expect("stop a")
+		s.after(150 * time.Second).expect("")
+		s.after(151 * time.Second).expect("stop b")
+	}
 }
 
 func TestADeletionWithoutADateIsDatedWhenItIsFirstSeen(t *testing.T) {
