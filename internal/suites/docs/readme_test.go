@@ -7,11 +7,12 @@ import (
 	"testing"
 )
 
-// firstProgram returns the package's example "First" as a program.
-func firstProgram(t *testing.T) string {
+// programOf returns one of the package's examples as a program, and what it prints.
+func programOf(t *testing.T, example string) (program, output string) {
 	t.Helper()
-	code := regexp.MustCompile(`\t// Output:\n(\t//.*\n)+`).ReplaceAllString(textOf(t, "example_first_test.go"), "")
-	return strings.NewReplacer("package preemption_test", "package main", "func Example_first", "func main").Replace(code)
+	code, comment := textOf(t, "example_"+example+"_test.go"), regexp.MustCompile(`\t// Output:\n((?:\t//.*\n)+)`)
+	program = strings.NewReplacer("package preemption_test", "package main", "func Example_"+example, "func main").Replace(code)
+	return comment.ReplaceAllString(program, ""), strings.ReplaceAll(comment.FindStringSubmatch(code)[1], "\t// ", "")
 }
 
 func textOf(t *testing.T, file string) string {
@@ -35,15 +36,21 @@ func readmeBlock(t *testing.T, language, words string) string {
 	return ""
 }
 
-func TestTheReadmesProgramRunsInAnotherModule(t *testing.T) {
-	program := readmeBlock(t, "go", "package main")
-	if program != firstProgram(t) {
-		t.Error("the README's program differs from example_first_test.go")
+func TestTheReadmesProgramsRunInAnotherModule(t *testing.T) {
+	for example, words := range map[string]string{"first": "SelectVictimsOnNode", "schedule": "cluster.Schedule"} {
+		program, output := programOf(t, example)
+		if program != readmeBlock(t, "go", words) {
+			t.Errorf("the README's program differs from example_%s_test.go", example)
+		}
+		if printed := runAsTheReadmeSays(t, program); printed != output {
+			t.Errorf("the README's program prints %q, want %q", printed, output)
+		}
 	}
+}
 
+func runAsTheReadmeSays(t *testing.T, program string) (printed string) {
 	m := readersModule{t, t.TempDir()}
 	m.write("main.go", program)
-	var printed string
 	for command := range strings.Lines(readmeBlock(t, "", "go mod init")) {
 		args := strings.Fields(command)[1:]
 		for i, arg := range args {
@@ -51,9 +58,7 @@ func TestTheReadmesProgramRunsInAnotherModule(t *testing.T) {
 		}
 		printed = m.goTool(args...)
 	}
-	if want := readmeBlock(t, "output", ""); printed != want {
-		t.Errorf("the README's program prints %q, want %q", printed, want)
-	}
+	return printed
 }
 
 func TestTheReadmesCodeIsTheOneThatIsTestedAndTimed(t *testing.T) {

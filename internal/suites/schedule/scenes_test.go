@@ -190,7 +190,10 @@ func TestAWaitEndsAfterSeventySeconds(t *testing.T) {
 func TestTheWaitingCanBeTurnedOff(t *testing.T) {
 	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
 		s := prepare(newScene(t, 2, deleted(pod("old", 9, "n0"), noon.Add(time.Second)), pod("batch", 1, "n1"), pod("new", 9, "")))
-		s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.WaitFor = nil }
+		strict := func(_ *preemption.Decision, e *preemption.Evaluator) {
+			e.Budgets, e.WaitFor = preemption.BudgetsRespected, nil
+		}
+		s.adjust = strict
 		s.expect("stop batch")
 	})
 }
