@@ -52,10 +52,11 @@ func (m *refusals) listeningTo(e Evaluator) Evaluator {
 	return e
 }
 
-// eligibleAnswers returns the answers that a refusal rests on. A proved one also holds if further running pods are spared.
-func (h *hookAnswers) eligibleAnswers(isProved bool) (answers []eligibleAnswer) {
+// eligibleAnswers returns the answers that a refusal rests on. Mostly it also holds if further running pods are spared.
+// That is not so if its search was cut short, or among tenants, where a spared teammate changes the ranks.
+func (h *hookAnswers) eligibleAnswers(holdsForFewer bool) (answers []eligibleAnswer) {
 	for _, a := range h.eligible {
-		if isProved && a.accepted && a.first.Termination == NotTerminating {
+		if holdsForFewer && a.accepted && a.first.Termination == NotTerminating {
 			continue
 		}
 		if len(a.victim.Pods) == 1 {

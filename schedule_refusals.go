@@ -135,7 +135,8 @@ func (m *refusals) add(a *applicant, e *Evaluator, r ruling, reason string) {
 	}
 	added := &knownRefusal{
 		applicant: a, text: strings.TrimPrefix(name, "/") + " is ahead of it, needs no more, and was refused: " + reason, isProved: r.Exact,
-		orders: leadingCriteria(e.Orders), eligible: m.heard.eligibleAnswers(r.Exact), waitFor: slices.Clone(m.heard.waitFor),
+		orders: leadingCriteria(e.Orders), eligible: m.heard.eligibleAnswers(r.Exact && !m.cluster.follows(quotasChooseVictims)),
+		waitFor: slices.Clone(m.heard.waitFor),
 	}
 	added.needs, added.ownKeys = make([][]need, len(a.pods)), make(map[string]bool)
 	for i, p := range a.pods {
