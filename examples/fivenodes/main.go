@@ -5,9 +5,10 @@
 // and five batch pods (priority 100, 500m). One more web pod, of 3 CPUs, is
 // pending. It may evict every batch pod, and still no node has room for it.
 //
-// It prints who is evicted and why, and the message that kube-scheduler would
-// give. The flags change the question:
+// It prints whom kube-scheduler evicts and why, and beside that the library's
+// own decision. The flags change the question:
 //
+//	go run ./examples/fivenodes -cpu 0.5                 # the library spares a last replica
 //	go run ./examples/fivenodes                          # not helpful: 2500m of 3000m
 //	go run ./examples/fivenodes -priority 10000          # six victims
 //	go run ./examples/fivenodes -priority 10000 -budget  # five victims, two budget violations
@@ -16,6 +17,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -38,21 +40,22 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "fivenodes:", err, "(-h lists the flags)")
 		return 2
 	}
-	examination, err := examine(q)
-	if err != nil {
+	theirs, err := examine(q, true)
+	ours, errOfOurs := examine(q, false)
+	if err := cmp.Or(err, errOfOurs); err != nil {
 		fmt.Fprintln(stderr, "fivenodes:", err)
 		return 1
 	}
-	io.WriteString(stdout, report(q, examination))
+	io.WriteString(stdout, report(q, theirs, ours))
 	return 0
 }
 
 // examine builds the cluster and asks what preemption does for the pending pod.
-func examine(q question) (*preemption.Examination, error) {
-	cluster, err := preemption.NewCluster(q.state())
+func examine(q question, asKubeScheduler bool) (*preemption.Examination, error) {
+	cluster, err := preemption.NewCluster(q.state(asKubeScheduler))
 	if err != nil {
 		return nil, err
 	}
-	var evaluator preemption.Evaluator // the zero value is kube-scheduler's default policy
+	var evaluator preemption.Evaluator
 	return evaluator.Examine(context.Background(), cluster, q.pendingPod())
 }

@@ -42,7 +42,7 @@ func TestKnownAnswers(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			x, err := examine(q)
+			x, err := examine(q, true)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -67,7 +67,7 @@ func TestEveryNodeFallsShort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, err := examine(q)
+	x, err := examine(q, true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,6 +87,7 @@ func TestOutput(t *testing.T) {
 		"default.txt":     "",
 		"high.txt":        "-priority 10000",
 		"high-budget.txt": "-priority 10000 -budget",
+		"spared.txt":      "-cpu 0.5",
 		"low.txt":         "-priority 100",
 		"never.txt":       "-never",
 		"small.txt":       "-cpu 0",
@@ -101,7 +102,7 @@ func TestOutput(t *testing.T) {
 
 // The README's first command is among these.
 func TestEveryAnswerFitsOnOneScreen(t *testing.T) {
-	for _, args := range []string{"", "-priority 10000", "-priority 10000 -budget", "-cpu 5", "-cpu 5 -release 1.32", "-cpu 1m -budget"} {
+	for _, args := range []string{"", "-cpu 0.5", "-priority 10000", "-priority 10000 -budget", "-cpu 5", "-cpu 5 -release 1.32", "-cpu 1m -budget"} {
 		lines := strings.Split(strings.TrimSuffix(exampletest.Output(t, run, strings.Fields(args)...), "\n"), "\n")
 		tooWide := func(line string) bool { return len(line) > columns }
 		if len(lines) > 23 || slices.ContainsFunc(lines, tooWide) {

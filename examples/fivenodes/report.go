@@ -14,7 +14,7 @@ import (
 const columns = 80
 
 // report is all that the example prints. The nodes are equal, so it explains only one of them.
-func report(q question, x *preemption.Examination) string {
+func report(q question, x, ours *preemption.Examination) string {
 	paragraphs := []string{situation(q)}
 	switch x.Outcome {
 	case preemption.OutcomeFits:
@@ -22,7 +22,7 @@ func report(q question, x *preemption.Examination) string {
 	case preemption.OutcomeIneligible:
 		paragraphs = append(paragraphs, wrap("Nobody is evicted, because the pod may not preempt."))
 	case preemption.OutcomePreempt:
-		paragraphs = append(paragraphs, preemptionOn(x)...)
+		paragraphs = append(paragraphs, preemptionOn(x, ours)...)
 	default:
 		paragraphs = append(paragraphs, wrap("Nobody is evicted, because no eviction makes room. "+refusal(x.Nodes[0])))
 	}
@@ -30,14 +30,14 @@ func report(q question, x *preemption.Examination) string {
 		paragraphs = append(paragraphs, wrap(fmt.Sprintf("kube-scheduler %s says: %s", x.Release, message)))
 	}
 	if q.first {
-		paragraphs = append(paragraphs, "Next, try -priority 10000, then -priority 10000 -budget; -h lists all flags.\n")
+		paragraphs = append(paragraphs, "Next, try -cpu 0.5, or -priority 10000 -budget; -h lists all flags.\n")
 	}
 	return strings.Join(paragraphs, "\n")
 }
 
 func situation(q question) string {
 	text := "Five equal nodes of 4 CPUs are full. Each runs 2 web pods (priority 1000, 750m) " +
-		"and 5 batch pods (priority 100, 500m). "
+		"and 5 batch pods (priority 100, 500m). The youngest batch pod, report, is the only one of its service. "
 	if q.budget {
 		text += "A PDB allows one batch pod to be evicted. "
 	}
@@ -61,19 +61,28 @@ func refusal(r preemption.NodeReport) string {
 	return "The pod asks for more than a whole node has."
 }
 
-// preemptionOn says who is evicted, why these pods, and why on this node.
-func preemptionOn(x *preemption.Examination) []string {
+// preemptionOn says whom each evicts, and why kube-scheduler takes these pods and this node.
+func preemptionOn(x, ours *preemption.Examination) []string {
 	r := x.Nodes[slices.IndexFunc(x.Nodes, func(r preemption.NodeReport) bool { return r.Node == x.Node })]
+	own := "The library evicts " + victims(ours) + "."
+	if victims(ours) == victims(x) {
+		own = "The library evicts the same."
+	} else if strings.HasPrefix(ours.DecidedBy, "sparing") {
+		own = "The library spares report, and evicts " + victims(ours) + "."
+	}
+	return []string{
+		wrap("kube-scheduler evicts "+victims(x)+".") + wrap(own),
+		wrap(fmt.Sprintf("kube-scheduler removes all %d lower pods, and puts back those that still fit:", len(r.Removed))) + turns(r.Steps) +
+			wrap(fmt.Sprintf("The nodes are tied until this criterion: %s.", cmp.Or(x.DecidedBy, "their order"))),
+	}
+}
+
+func victims(x *preemption.Examination) string {
 	var names []string
 	for _, p := range x.Delete {
 		names = append(names, p.Name)
 	}
-	return []string{
-		wrap(fmt.Sprintf("Evict from %s: %s.", x.Node.Name, strings.Join(names, ", "))),
-		wrap(fmt.Sprintf("Why these? The node's %d pods of lower priority are removed, and then put back one by one. "+
-			"A pod stays if the pending pod still fits beside it.", len(r.Removed))) + turns(r.Steps),
-		wrap(fmt.Sprintf("Why %s? The nodes are tied until this criterion: %s.", x.Node.Name, cmp.Or(x.DecidedBy, "their order"))),
-	}
+	return strings.Join(names, ", ") + " from " + x.Node.Name
 }
 
 // turns is a table of the attempts to put pods back.
