@@ -123,6 +123,7 @@ func (f *fields) pod() *preemption.Pod {
 	} else if kind != "" {
 		f.fail("owner=%s: want KIND/NAME", kind)
 	}
+	p.NotReady, p.Unique = f.flag("not-ready"), f.flag("unique")
 	p.Termination = choice(f, "terminating", terminations, "preemption or other")
 	if s, ok := f.take("start"); ok {
 		n, err := strconv.ParseInt(s, 10, 32)
