@@ -8,23 +8,36 @@ let answer = null; // of the library, null if it had an error
 let step = 0;
 let now = null; // the step at hand
 let play = null; // the time line, if it is looked at
+let watchesPlay = false; // the picture shows a frame of it, and not the decision
 let frame = 0;
 let timer = 0; // of the time line while it plays
 let selected = null; // the name of a pod
 let selectedNode = null;
 let later = 0; // the timer of what can wait until the answer is on the page
+let unkept = null; // "push" or "replace" while the address does not have the situation yet
+let parked = []; // the nodes that the slider has taken away, each with its pods
 
 // ---- state and address
 
-// change edits the situation, which is no preset any more.
+// change edits the situation, which is no preset any more. Each change is a step of the browser's history.
 function change(edit) {
+  keep();
+  changeInOneStep(edit);
+}
+
+// changeInOneStep joins the changes that come before the address is written, as those of a slider do.
+function changeInOneStep(edit) {
   situation.title = undefined;
   $("preset").value = "";
   edit(situation);
+  unkept = "push";
   refresh();
 }
 
-function load(next) {
+function load(next, how = "push") {
+  if (how === "push") keep();
+  unkept = how;
+  parked = [];
   document.body.classList.remove("damaged");
   situation = next;
   situation.nodes = situation.nodes || [];
@@ -33,13 +46,14 @@ function load(next) {
   selected = selectedNode = null;
   $("preset").value = String(presets.findIndex((p) => p.title === situation.title));
   if ($("preset").selectedIndex < 0) $("preset").value = "";
+  $("rules").value = situation.rules || "";
   $("release").value = situation.release;
   $("victims").value = situation.victims || "";
   $("budgetPolicy").value = situation.budgetPolicy || "";
   $("placement-part").hidden = !situation.gang;
   $("placement").value = situation.gang && situation.gang.best ? "best" : "";
   $("resource").value = scarcest();
-  $("notes").replaceChildren();
+  $("notes").replaceChildren(...(situation.notes || []).map((n) => make("li", {}, n)));
   $("budgets-part").open = Boolean(situation.budgets && situation.budgets.length);
   refresh();
 }
@@ -50,7 +64,9 @@ function refresh() {
   const began = performance.now();
   stop();
   play = null;
+  watchesPlay = false;
   $("error").hidden = true;
+  $("exported").value = "";
   answer = attempt(decide);
   const answered = performance.now();
   step = Math.max(0, steps() - 1);
@@ -89,8 +105,10 @@ function decide() {
 
 // keep writes the situation into the address.
 function keep() {
-  if (document.body.classList.contains("damaged")) return; // the address stays, to be mended
-  attempt(() => history.replaceState(null, "", "#" + ask("link", situation)));
+  const how = unkept;
+  unkept = null;
+  const address = how && attempt(() => "#" + ask("link", situation));
+  if (address && address !== location.hash) history[how + "State"](null, "", address);
 }
 
 function draw() {
@@ -109,7 +127,8 @@ function find(podName) {
 }
 
 function freshName(prefix) {
-  for (let i = 1; ; i++) if (!find(prefix + i)) return prefix + i;
+  const isParked = (name) => parked.some(({ pods }) => pods.some((p) => p.name === name));
+  for (let i = 1; ; i++) if (!find(prefix + i) && !isParked(prefix + i)) return prefix + i;
 }
 
 // choosePod opens a pod to be changed, or removes it, as the page is set.
@@ -173,10 +192,29 @@ function movePod(podName, node) {
   });
 }
 
-const whole = (text) => Math.trunc(Number(text)) || 0;
+// A number field is its name, its title, and the limits of its input.
+const amount = { min: 0, max: 1e9, step: 1 };
+const int32 = { min: -(2 ** 31), max: 2 ** 31 - 1, step: 1 };
+const resourceFields = [["cpu", "cpu (m)", amount], ["memory", "memory (Mi)", { ...amount, step: "any" }], ["gpu", "GPUs", amount]];
+const podFields = [["priority", "Priority", int32], ...resourceFields, ["start", "Start (s after 2026-01-01)", int32], ["grace", "Grace (s)", amount]];
+const nodeFields = [...resourceFields, ["pods", "Pods at most (0: 110)", amount]];
 
-const podFields = [["priority", "Priority"], ["cpu", "cpu (m)"], ["memory", "memory (Mi)"], ["gpu", "GPUs"], ["start", "Start (s after 2026-01-01)"], ["grace", "Grace (s)"]];
-const nodeFields = [["cpu", "cpu (m)"], ["memory", "memory (Mi)"], ["gpu", "GPUs"], ["pods", "Pods at most (0: 110)"]];
+// changeNumber takes a number within the input's limits. It refuses any other, and puts the old one back.
+function changeNumber(input, what, of, field) {
+  if (input.checkValidity()) {
+    change(() => { of[field] = Number(input.value); });
+    return;
+  }
+  fail(new Error(`${what} has to be a ${input.step === "any" ? "" : "whole "}number from ${input.min} to ${input.max}, so it stays as it was.`));
+  input.value = of[field] || 0;
+}
+
+// withApp changes only the label app.
+function withApp(labels, app) {
+  const changed = { ...labels, app };
+  if (!app) delete changed.app;
+  return changed;
+}
 
 // drawEditor shows the form of the chosen pod or node. While the same is chosen the
 // form stays and only its values change, so that the Tab key goes on where it is.
@@ -195,23 +233,26 @@ function drawEditor() {
     const field = input.dataset.field;
     if (field === "never") input.checked = Boolean(of.never);
     else if (input !== document.activeElement) {
-      input.value = { app: (of.labels || {}).app || "", node: of.node || "" }[field] ?? (of[field] || 0);
+      input.value = { app: (of.labels || {}).app || "", node: of.node || "", owner: of.owner || "" }[field] ?? (of[field] || 0);
     }
   }
 }
 
 function buildEditor(of, isPod) {
   const chosen = () => (isPod ? find(of.name) : situation.nodes.find((n) => n.name === of.name));
-  const number = ([field, title]) => make("label", {}, title, make("input", {
-    type: "number", step: "1", "data-field": field, value: of[field] || 0,
-    onchange: (event) => change(() => { chosen()[field] = whole(event.target.value); }),
+  const number = ([field, title, limits]) => make("label", {}, title, make("input", {
+    type: "number", ...limits, "data-field": field, value: of[field] || 0,
+    onchange: (event) => changeNumber(event.target, `${title} of ${of.name}`, chosen(), field),
   }));
+  const setOwner = (text) => change(() => { chosen().owner = !text ? undefined : text.includes("/") ? text : `ReplicaSet/${text}`; });
   const form = make("form", { onsubmit: (event) => event.preventDefault(), onkeydown: (event) => { if (event.key === "Escape") close(); }, "aria-label": of.name },
     make("strong", {}, of.name), ...(isPod ? podFields : nodeFields).map(number));
   if (isPod) {
     form.append(
       make("label", {}, "App", make("input", { type: "text", size: "10", "data-field": "app", value: (of.labels || {}).app || "",
-        onchange: (event) => change(() => { const p = chosen(), app = event.target.value.trim(); p.labels = app ? { ...p.labels, app } : undefined; }) })),
+        onchange: (event) => change(() => { chosen().labels = withApp(chosen().labels, event.target.value.trim()); }) })),
+      make("label", { title: "The pods of one owner are its replicas" }, "Owner", make("input", {
+        type: "text", size: "16", "data-field": "owner", placeholder: "ReplicaSet/web", onchange: (event) => setOwner(event.target.value.trim()) })),
       make("label", {}, make("input", { type: "checkbox", "data-field": "never", checked: Boolean(of.never), onchange: (event) => change(() => { chosen().never = event.target.checked; }) }), "policy Never"),
       make("label", {}, "Node", make("select", { id: "move", "data-field": "node", onchange: (event) => movePod(of.name, event.target.value) },
         make("option", { value: "" }, "pending"), ...situation.nodes.map((n) => make("option", { value: n.name, selected: n.name === of.node }, n.name)))),
@@ -229,6 +270,7 @@ const budgetFields = [["app", "over app"], ["allowed", "allows"], ["min", "min a
 
 function drawBudgets() {
   keyed($("budgets"), situation.budgets || [], buildBudget, (row, b) => {
+    row.querySelector(".idle").textContent = whyIdle(b);
     for (const input of row.querySelectorAll("input")) {
       const field = input.dataset.budget;
       if (input !== document.activeElement) input.value = field === "app" ? (b.labels || {}).app || "" : b[field] || (field === "allowed" ? 0 : "");
@@ -237,41 +279,51 @@ function drawBudgets() {
 }
 
 function buildBudget({ name }) {
-  const put = (field, text) => change((s) => {
-    const b = s.budgets.find((x) => x.name === name);
-    if (field === "app") b.labels = text ? { app: text } : {};
-    else if (field === "allowed") b.allowed = whole(text);
-    else {
-      b.min = b.max = undefined; // of the two a budget has one
+  const put = (field, input) => {
+    const b = situation.budgets.find((x) => x.name === name);
+    const text = input.value.trim();
+    if (field === "allowed") changeNumber(input, `What ${name} allows`, b, field);
+    else if (field === "app") change(() => { b.labels = withApp(b.labels, text); });
+    else change(() => {
+      if (text) b.min = b.max = undefined; // of the two a budget has one
       b[field] = text || undefined;
-    }
-  });
+    });
+  };
   return make("div", { class: "budget bar" }, make("strong", {}, name),
     ...budgetFields.map(([field, title]) => make("label", {}, title, make("input", {
-      type: field === "allowed" ? "number" : "text", step: "1", "data-budget": field, onchange: (event) => put(field, event.target.value.trim()),
+      ...(field === "allowed" ? { type: "number", ...amount } : { type: "text" }), "data-budget": field, onchange: (event) => put(field, event.target),
     }))),
     make("button", { type: "button", "aria-label": `Remove budget ${name}`, onclick: () => {
       change((s) => { s.budgets = s.budgets.filter((x) => x.name !== name); });
       $("add-budget").focus();
-    } }, "Remove"));
+    } }, "Remove"),
+    make("span", { class: "idle", role: "status" }));
 }
 
+// addBudget covers a victim if it can, so that the budget has something to show.
 function addBudget() {
   change((s) => {
     s.budgets = s.budgets || [];
     let i = 1;
     while (s.budgets.some((b) => b.name === `budget-${i}`)) i++;
-    const first = s.pods.find((p) => p.labels && p.labels.app);
+    const victims = ((answer && answer.victims) || []).map(find);
+    const first = [...victims, ...s.pods].find((p) => p.labels && p.labels.app);
     s.budgets.push({ name: `budget-${i}`, labels: { app: first ? first.labels.app : "web" }, allowed: 0 });
   });
 }
 
-// setCount adds copies of the last node with its pods, or removes the last ones.
+// setCount takes the last nodes away, or brings them back. Beyond those it adds copies of the last node with its pods.
 function setCount(n) {
-  change((s) => {
+  changeInOneStep((s) => {
     while (s.nodes.length > n) {
-      const gone = s.nodes.pop();
-      s.pods = s.pods.filter((p) => p.node !== gone.name);
+      const node = s.nodes.pop();
+      parked.push({ node, pods: s.pods.filter((p) => p.node === node.name) });
+      s.pods = s.pods.filter((p) => p.node !== node.name);
+    }
+    while (s.nodes.length < n && parked.length) {
+      const { node, pods } = parked.pop();
+      s.nodes.push(node);
+      s.pods.push(...pods);
     }
     const names = new Set([...s.pods, ...s.pending].map((p) => p.name));
     const fresh = (prefix) => {
@@ -296,7 +348,7 @@ function setCount(n) {
 function wire() {
   $("preset").append(make("option", { value: "", hidden: true }, "(your own)"), ...presets.map((p, i) => make("option", { value: String(i) }, p.title)));
   $("preset").addEventListener("change", (event) => load(structuredClone(presets[Number(event.target.value)])));
-  for (const key of ["release", "victims", "budgetPolicy"]) {
+  for (const key of ["rules", "release", "victims", "budgetPolicy"]) {
     $(key).addEventListener("change", (event) => change((s) => { s[key] = event.target.value || undefined; }));
   }
   $("placement").addEventListener("change", (event) => change((s) => { s.gang.best = event.target.value === "best"; }));
@@ -323,10 +375,7 @@ function wire() {
   })));
   $("import").addEventListener("click", () => {
     const got = attempt(() => ask("import", $("imported").value));
-    if (got) {
-      load(got.situation);
-      $("notes").replaceChildren(...(got.notes || []).map((n) => make("li", {}, n)));
-    }
+    if (got) load(got);
     scrollTo(0, 0); // the answer, the error and the notes are at the top
   });
   $("skip").addEventListener("click", (event) => {
@@ -341,9 +390,10 @@ function wire() {
 function open() {
   const link = location.hash.slice(1);
   try {
-    load(link ? ask("open", link) : structuredClone(presets[0]));
+    load(link ? ask("open", link) : structuredClone(presets[0]), "replace");
   } catch (error) {
     stop();
+    unkept = null; // the address stays, to be mended
     document.body.classList.add("damaged");
     $("preset").value = "";
     fail(new Error(`${error.message}. Check that the whole address was copied, or choose a situation.`));

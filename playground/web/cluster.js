@@ -3,6 +3,11 @@
 
 const units = { cpu: "m", memory: "Mi", gpu: "" };
 
+// amountText rounds for the eye only. The decision counts every byte.
+function amountText(resource, amount) {
+  return `${Number(amount.toFixed(2))}${units[resource] || ""}`;
+}
+
 // scale is a scale from dark violet over green to yellow, which keeps its order for
 // every kind of colour vision; the number is written on the pod too.
 const scale = ["#440154", "#472d7b", "#3b528b", "#2c728e", "#21918c", "#28ae80", "#5ec962", "#addc30", "#fde725"];
@@ -16,14 +21,14 @@ function colours() {
 // scene says where pods are: in the step of the decision, or in the frame of the
 // time line.
 function scene() {
-  if (play) return playScene();
+  if (play && watchesPlay) return playScene();
   const gone = new Set(now ? now.gone : []);
   const tried = new Set(now && now.kind !== "choose" ? now.pods : []);
   const pods = situation.pods.map((p) => {
     const state = [];
     if (gone.has(p.name)) state.push(now.kind === "choose" ? "goes" : "gone");
     if (tried.has(p.name)) state.push("tried");
-    if (p.terminating) state.push("terminating");
+    if (p.terminating || p.deleted) state.push("terminating");
     return { pod: p, node: p.node, state };
   });
   return { pods, pending: situation.pending.map((p) => ({ pod: p, state: [] })), node: now && now.node };
@@ -33,7 +38,7 @@ function playScene() {
   const known = new Map();
   for (const p of [...situation.pods, ...situation.pending]) known.set(p.name, p);
   const drawn = new Map();
-  for (const p of situation.pods) drawn.set(p.name, { pod: p, node: p.node, state: p.terminating ? ["terminating"] : [] });
+  for (const p of situation.pods) drawn.set(p.name, { pod: p, node: p.node, state: p.terminating || p.deleted ? ["terminating"] : [] });
   let node = "";
   for (const f of play.frames.slice(0, frame + 1)) {
     node = f.node || "";
@@ -94,7 +99,7 @@ function drawNode(element, n, drawing) {
   set(stack, { style: `height:${rem.toFixed(2)}rem` });
   if (n.name) {
     const used = pods.filter((d) => !d.state.includes("gone")).reduce((sum, d) => sum + (d.pod[resource] || 0), 0);
-    set(stack.lastElementChild, { text: `${(n[resource] || 0) - used}${units[resource]} free` });
+    set(stack.lastElementChild, { text: `${amountText(resource, (n[resource] || 0) - used)} free` });
     set(title.firstElementChild, { text: n.name + (n.cordoned ? " (cordoned)" : ""), "aria-pressed": String(n.name === selectedNode) });
     set(actions.lastElementChild, { text: n.cordoned ? "uncordon" : "cordon", "aria-label": `${n.cordoned ? "Uncordon" : "Cordon"} ${n.name}` });
   }
@@ -104,8 +109,10 @@ function drawNode(element, n, drawing) {
   const names = pods.map((d) => d.pod.name);
   if (names.includes(selected)) stack.entry = selected;
   else if (!names.includes(stack.entry)) stack.entry = names[0];
+  // A node that has more than it can hold is drawn to a smaller scale, so that every pod is in sight.
+  const full = Math.max(n[resource] || 0, pods.reduce((sum, d) => sum + (d.pod[resource] || 0), 0)) || 1;
   keyed(stack, pods.map((d) => ({ name: d.pod.name, ...d })), buildPod,
-    (bar, d) => drawPod(bar, d, n, rem * 16, stack.entry, drawing), stack.lastElementChild);
+    (bar, d) => drawPod(bar, d, full, rem * 16, stack.entry, drawing), stack.lastElementChild);
 }
 
 function buildPod(d) {
@@ -114,11 +121,11 @@ function buildPod(d) {
 
 const stateWords = { gone: "away", goes: "has to go", tried: "looked at", terminating: "terminating" };
 
-function drawPod(bar, { pod, state }, n, pixels, entry, { resource, palette }) {
-  const share = Math.min(1, (pod[resource] || 0) / Math.max(1, n[resource] || 1));
+function drawPod(bar, { pod, state }, full, pixels, entry, { resource, palette }) {
+  const share = (pod[resource] || 0) / full;
   const colour = palette.get(pod.priority) || 0;
   const budgets = (situation.budgets || []).filter((b) => covers(b, pod));
-  let words = `${pod.name}, priority ${pod.priority}, ${pod[resource] || 0}${units[resource]} ${resource}`;
+  let words = `${pod.name}, priority ${pod.priority}, ${amountText(resource, pod[resource] || 0)} ${resource}`;
   for (const b of budgets) words += `, under budget ${b.name}`;
   for (const s of state) words += `, ${stateWords[s]}`;
   set(bar, {
@@ -131,8 +138,14 @@ function drawPod(bar, { pod, state }, n, pixels, entry, { resource, palette }) {
   set(bar.lastElementChild, { text: hasRoomForText ? ` · ${pod.priority}` : "" });
 }
 
+// whyIdle says why the decision ignores a budget, if it does.
+function whyIdle(budget) {
+  const reasons = (answer && answer.idleBudgets) || {};
+  return Object.hasOwn(reasons, budget.name) ? reasons[budget.name] : "";
+}
+
 function covers(budget, pod) {
-  return Object.entries(budget.labels || {}).every(([key, value]) => (pod.labels || {})[key] === value);
+  return !whyIdle(budget) && Object.entries(budget.labels || {}).every(([key, value]) => (pod.labels || {})[key] === value);
 }
 
 // ---- pointing at it

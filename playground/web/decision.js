@@ -4,19 +4,31 @@
 
 function drawAnswer() {
   $("walk").hidden = !answer;
-  const others = answer && answer.waiting ? ` (${answer.waiting === 1 ? "Another pod is" : answer.waiting + " other pods are"} pending: the one of the highest priority is decided.)` : "";
-  $("headline").textContent = answer ? answer.headline + others : "";
-  const refusedGang = situation.gang && answer && answer.outcome === "unhelpful"; // those words are the library's
-  $("event-title").textContent = hasPolicy() || refusedGang ? "The event" : "What kube-scheduler says";
-  $("event").textContent = answer ? answer.event || "(nothing: it fits)" : "";
+  drawHeadlines();
+  const refusedGang = situation.gang && answer && ["unhelpful", "ineligible"].includes(answer.outcome); // those words are the library's
+  $("event-title").textContent = situation.rules || hasSettings() || refusedGang ? "The event" : "What kube-scheduler says";
+  $("event").textContent = answer ? answer.event || "(nothing)" : "";
   $("at").max = Math.max(0, steps() - 1);
   drawExplanation();
   drawStep();
   drawCandidates();
 }
 
-// hasPolicy reports whether the situation is decided by other rules than kube-scheduler's.
-function hasPolicy() {
+// drawHeadlines shows both answers. The settings apply only to the one whose steps are shown.
+function drawHeadlines() {
+  for (const line of document.querySelectorAll("#answers [data-rules]")) {
+    const isShown = line.dataset.rules === (situation.rules || "");
+    const who = line.dataset.rules ? "The library" : "kube-scheduler";
+    line.hidden = !answer;
+    line.classList.toggle("shown", isShown);
+    line.firstElementChild.textContent = who + (isShown && hasSettings() ? " with your settings:" : ":");
+    line.lastElementChild.textContent = !answer ? "" : isShown ? answer.headline : answer.otherHeadline;
+  }
+  const others = answer && answer.waiting;
+  $("others").textContent = others ? `${others === 1 ? "Another pod is" : others + " other pods are"} pending. The one of the highest priority is decided.` : "";
+}
+
+function hasSettings() {
   return situation.victims === "best" || ["exact", "respected"].includes(situation.budgetPolicy) || Boolean(situation.gang && situation.gang.best);
 }
 
@@ -62,9 +74,14 @@ function drawStep() {
   $("sums").replaceChildren();
   if (now && now.sums) {
     $("sums").append(make("p", { class: "hint" }, `The test on ${now.node}`), table(["Resource", "In use", "Asked for", "Sum", "Allocatable", ""],
-      now.sums.map((s) => ({ cells: [s.resource, s.used, s.asked, s.used + s.asked, s.allocatable, s.short ? "too much" : "fits"] })), `The test on ${now.node}`));
+      now.sums.map((s) => ({ cells: [s.resource, ...[s.used, s.asked, s.used + s.asked, s.allocatable].map((n) => withUnit(s.resource, n)), s.short ? "too much" : "fits"] })), `The test on ${now.node}`));
   }
   drawSteps();
+}
+
+// withUnit writes an amount of the library in the unit of the forms.
+function withUnit(resource, amount) {
+  return amountText(resource, resource === "memory" ? amount / 2 ** 20 : amount);
 }
 
 // drawSteps lists the nodes, and the steps on the one at hand, if the list is open.
@@ -90,7 +107,7 @@ function drawSteps() {
 function go(to) {
   if (!answer) return;
   stop();
-  play = null;
+  watchesPlay = false;
   step = Math.max(0, Math.min(steps() - 1, to));
   const inList = $("steps").contains(document.activeElement);
   drawStep();
@@ -112,34 +129,45 @@ function goTo(node) {
 
 // ---- other rules
 
+const withoutVictims = { fits: "nobody, it fits", unhelpful: "nobody, no eviction helps", ineligible: "nobody, it may not preempt", waiting: "nobody, it waits" };
+
+// drawComparison has the situation's own rules in the first row, and marks what differs from that.
 function drawComparison() {
-  const rows = attempt(() => ask("compare", situation)) || [];
-  const values = (r) => [r.release, r.victims, r.budgets, r.error || r.outcome, r.node || "", (r.evicted || []).join(", "), r.violations];
-  const evictedColumn = 5;
+  const rows = answer ? attempt(() => ask("compare", situation)) || [] : [];
+  const values = (r) => [r.name, (r.evicted || []).join(", ") || withoutVictims[r.outcome], r.node || "", r.violations];
   const own = rows.length ? values(rows[0]) : [];
-  $("compare").replaceChildren(table(["Release", "Victims", "Budgets", "Outcome", "Node", "Evicted", "Violations", ""], rows.map((r) => {
-    const cells = values(r).map((text, i) => ({ text, class: i > 2 && text !== own[i] ? "differs" : null }));
-    const differs = cells.some((c) => c.class);
-    cells[evictedColumn].child = nameList(r.own || differs ? r.evicted || [] : []);
-    return { class: r.own ? "chosen" : null, cells: [...cells, r.own ? "these rules" : differs ? "differs" : "the same"] };
+  $("compare").replaceChildren(table(["Rules", "Evicted", "Node", "Violations"], rows.map((r, row) => {
+    const cells = values(r).map((text, i) => ({ text, class: i > 0 && text !== own[i] ? "differs" : null }));
+    if (row > 0 && !cells.some((c) => c.class)) return { cells: [r.name, "the same as in the first row", "", ""] };
+    if (r.evicted) cells[1].child = nameList(r.evicted);
+    return { class: row === 0 ? "chosen" : null, cells };
   }), "Other releases and policies"));
 }
 
 // ---- what happens next
 
+// startPlay lists the events. The picture goes on showing the decision until one of them is chosen.
 function startPlay() {
-  play = attempt(() => ask("play", situation));
-  if (!play) return;
-  play.frames = play.frames || [];
-  frame = 0;
-  $("time").max = Math.max(0, play.frames.length - 1);
-  $("ending").textContent = play.ending;
-  $("frames").replaceChildren(...play.frames.map((f, i) => make("li", {}, make("button", { type: "button", class: "plain", onclick: () => { stop(); showFrame(i); } }, `${f.at} s: ${f.text}`))));
-  showFrame(0);
+  let ending;
+  try {
+    play = ask("play", situation);
+    play.frames = play.frames || [];
+    ending = play.ending;
+  } catch (error) {
+    play = null;
+    ending = `There is no simulation: ${error.message}`;
+  }
+  const frames = play ? play.frames : [];
+  $("time").max = Math.max(0, frames.length - 1);
+  $("time").value = frame = 0;
+  $("clock").textContent = $("frame").textContent = "";
+  $("ending").textContent = ending;
+  $("frames").replaceChildren(...frames.map((f, i) => make("li", {}, make("button", { type: "button", class: "plain", onclick: () => { stop(); showFrame(i); } }, `${f.at} s: ${f.text}`))));
 }
 
 function showFrame(to) {
   if (!play) return;
+  watchesPlay = true;
   frame = Math.max(0, Math.min(play.frames.length - 1, to));
   const f = play.frames[frame];
   $("time").value = frame;
@@ -162,7 +190,7 @@ function toggle() {
   if (timer) { stop(); return; }
   if (!play) startPlay();
   if (!play) return;
-  if (frame >= play.frames.length - 1) showFrame(0);
+  showFrame(frame >= play.frames.length - 1 ? 0 : frame);
   $("play").textContent = "Pause";
   timer = setInterval(() => {
     if (frame >= play.frames.length - 1) { stop(); return; }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +31,8 @@ type Answer struct {
 	// Assignments of a gang: member to node.
 	Assignments map[string]string `json:"assignments,omitempty"`
 	Exact       bool              `json:"exact,omitempty"`
+	// IdleBudgets say by name why a PDB protects nobody.
+	IdleBudgets map[string]string `json:"idleBudgets,omitempty"`
 }
 
 // A Stretch is the part of a decision's steps that is about one node, the last one
@@ -61,6 +64,7 @@ type Decision struct {
 	preemptor *preemption.Pod
 	moments   []moment
 	explain   func() string
+	why       string // the node was chosen
 }
 
 // Explain returns the library's own explanation.
@@ -83,9 +87,19 @@ func (s *Situation) Decide(ctx context.Context) (*Decision, error) {
 	if len(pending) == 0 {
 		return nil, errNothingPending
 	}
+	decide := s.decidePod
 	if s.Gang != nil {
-		return s.decideGang(ctx, e, c, pending)
+		decide = s.decideGang
 	}
+	d, err := decide(ctx, e, c, pending)
+	if err != nil {
+		return nil, err
+	}
+	d.IdleBudgets = s.idleBudgets(state.Release)
+	return d, nil
+}
+
+func (s *Situation) decidePod(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, pending []*preemption.Pod) (*Decision, error) {
 	x, err := e.Examine(ctx, c, first(pending))
 	if err != nil {
 		return nil, err
@@ -94,6 +108,27 @@ func (s *Situation) Decide(ctx context.Context) (*Decision, error) {
 	d.Waiting = len(pending) - 1
 	return d, nil
 }
+
+// underOtherRules returns the situation for the answer that is not the chosen one, without any settings.
+func (s *Situation) underOtherRules() *Situation {
+	other := s.withoutSettings()
+	if other.Rules = Library; s.Rules == Library {
+		other.Rules = ""
+	}
+	return other
+}
+
+func (s *Situation) withoutSettings() *Situation {
+	plain := *s
+	plain.Victims, plain.Budget = "", ""
+	if s.Gang != nil {
+		plain.Gang = &Gang{Name: s.Gang.Name, Priority: s.Gang.Priority, Min: s.Gang.Min}
+	}
+	return &plain
+}
+
+// errNoGangs stands for [preemption.ErrGangRelease], whose advice is for programmers.
+var errNoGangs = errors.New("kube-scheduler preempts for gangs only from 1.37 on")
 
 var errNothingPending = errors.New("nothing is pending: add a pod to find room for")
 
@@ -108,8 +143,11 @@ func (s *Situation) gang(members []*preemption.Pod) (*preemption.Gang, preemptio
 	g := &preemption.Gang{
 		Namespace: namespace, Name: s.Gang.Name, Priority: s.Gang.Priority, MinCount: s.Gang.Min, Members: members,
 	}
-	if s.Gang.Best {
+	switch {
+	case s.Gang.Best:
 		return g, preemption.BestPlacement{}
+	case s.Rules == Library:
+		return g, nil
 	}
 	return g, preemption.GivenPlacement{}
 }
@@ -117,6 +155,12 @@ func (s *Situation) gang(members []*preemption.Pod) (*preemption.Gang, preemptio
 func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, members []*preemption.Pod) (*Decision, error) {
 	g, planner := s.gang(members)
 	r, err := e.PreemptGroup(ctx, c, g, planner)
+	if errors.Is(err, preemption.ErrGangRelease) {
+		d := &Decision{cluster: c, explain: errNoGangs.Error}
+		d.Outcome, d.Headline = preemption.OutcomeIneligible.String(), "The gang gets no place: "+errNoGangs.Error()+"."
+		d.choose()
+		return d, nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -129,11 +173,13 @@ func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *
 		}
 	}
 	d.Victims = namesOf(r.Victims)
+	nodes := strings.Join(slices.Compact(slices.Sorted(maps.Values(d.Assignments))), ", ")
 	switch r.Outcome {
 	case preemption.OutcomeFits:
-		d.Headline = fmt.Sprintf("%d of %d members fit, and nothing has to go.", len(d.Assignments), len(members))
+		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(members), nodes)
 	case preemption.OutcomePreempt:
-		d.Headline = fmt.Sprintf("%s get a place by evicting %s.", plural(len(d.Assignments), "member"), strings.Join(d.Victims, ", "))
+		d.Headline = fmt.Sprintf("%d of %d members get %s; %s to go: %s.",
+			len(d.Assignments), len(members), nodes, have(len(d.Victims)), strings.Join(d.Victims, ", "))
 	default:
 		d.Headline = "The gang gets no place: " + r.Reason
 	}
@@ -203,7 +249,7 @@ func (d *Decision) conclude(x *preemption.Examination) {
 			if by == "" {
 				by = "the order of the nodes"
 			}
-			d.Headline += fmt.Sprintf(" Of %d nodes that can be cleared it was chosen for %s.", len(x.Candidates), by)
+			d.why = fmt.Sprintf(" Of %d nodes that can be cleared it was chosen for %s.", len(x.Candidates), by)
 		}
 	case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
 		d.Headline = fmt.Sprintf("%s may not preempt now: %s", name, x.Reason)

@@ -28,15 +28,15 @@ type change struct {
 // answer is JSON: {"ok": …} or {"error": "…"}.
 //
 //	presets            the situations to start from
-//	decide   CHANGE    an Answer
+//	decide   CHANGE    an Answer, and a sentence for each set of rules
 //	step     NUMBER    a Step of the last decision
 //	explain            the library's own explanation of it
 //	compare  SITUATION a Variant for each release and each policy
 //	play     SITUATION a Play
 //	link     SITUATION the fragment of an address
 //	open     LINK      the situation
-//	import   TEXT      a situation, and notes on what was left out
-//	scenario, program, yaml  SITUATION  the export as text
+//	import   TEXT      a situation
+//	scenario, program, objects  SITUATION  the export as text
 func (p *Session) Call(operation, input string) string {
 	answer, err := p.call(operation, input)
 	var reply any = map[string]any{"ok": answer}
@@ -57,8 +57,7 @@ func (p *Session) call(operation, input string) (any, error) {
 	case "open":
 		return ParseLink(input)
 	case "import":
-		s, notes, err := Import([]byte(input))
-		return map[string]any{"situation": s, "notes": notes}, err
+		return Import([]byte(input))
 	case "step", "explain":
 		return p.tell(operation, input)
 	case "decide":
@@ -80,14 +79,20 @@ func (p *Session) call(operation, input string) (any, error) {
 		return s.Scenario(), nil
 	case "program":
 		return s.Program()
-	case "yaml":
-		return s.YAML()
+	case "objects":
+		return s.Objects()
 	}
 	return nil, fmt.Errorf("operation %q is not known", operation)
 }
 
+// bothAnswers are the answer under the situation's rules, and the headline under the others.
+type bothAnswers struct {
+	*Answer
+	OtherHeadline string `json:"otherHeadline"`
+}
+
 // decide decides about the situation after a change.
-func (p *Session) decide(input string) (*Answer, error) {
+func (p *Session) decide(input string) (*bothAnswers, error) {
 	p.decision = nil // of the situation before, should this fail
 	var c change
 	if err := parse([]byte(input), &c); err != nil {
@@ -102,8 +107,12 @@ func (p *Session) decide(input string) (*Answer, error) {
 	if err != nil {
 		return nil, err
 	}
+	other, err := c.underOtherRules().Decide(context.Background())
+	if err != nil {
+		return nil, err
+	}
 	p.decision = d
-	return &d.Answer, nil
+	return &bothAnswers{&d.Answer, other.Headline}, nil
 }
 
 // tell answers questions about the last decision.

@@ -2,61 +2,85 @@ package situation
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"example.com/preemption"
 )
 
 // A Variant is the decision under other rules.
 type Variant struct {
-	Release string   `json:"release"`
-	Victims string   `json:"victims"`
-	Budgets string   `json:"budgets"`
-	Own     bool     `json:"own"` // these are the situation's own rules
+	Name    string   `json:"name"` // in the words of the page's controls
 	Outcome string   `json:"outcome"`
 	Node    string   `json:"node,omitempty"`
 	Evicted []string `json:"evicted,omitempty"`
 	// Violations of the decision.
-	Violations int    `json:"violations"`
-	Error      string `json:"error,omitempty"`
+	Violations int `json:"violations"`
+
+	situation *Situation
 }
 
-// Compare decides under every release, and under every other policy of the
-// situation's own release. The situation's own rules come first.
+// Compare decides under the situation's own rules, under the other ones, with each other setting, and as each release of
+// kube-scheduler would.
 func (s *Situation) Compare(ctx context.Context) ([]Variant, error) {
 	if len(s.Pending) == 0 {
 		return nil, errNothingPending
 	}
-	own := Variant{Release: s.Release, Victims: orElse(s.Victims, "reprieve"), Budgets: orElse(s.Budget, "as-upstream"), Own: true}
-	variants := []Variant{own}
-	add := func(release, victims, budgets string) {
-		v := Variant{Release: release, Victims: victims, Budgets: budgets}
-		if release != own.Release || victims != own.Victims || budgets != own.Budgets {
-			variants = append(variants, v)
+	var variants []Variant
+	for _, other := range s.variations() {
+		v := Variant{Name: other.nameOfRules(), situation: other}
+		if slices.ContainsFunc(variants, func(earlier Variant) bool { return earlier.Name == v.Name }) {
+			continue
 		}
-	}
-	for _, release := range preemption.Releases() {
-		add(release.String(), own.Victims, own.Budgets)
-	}
-	for _, victims := range []string{"reprieve", "best"} {
-		for _, budgets := range []string{"as-upstream", "exact", "respected"} {
-			add(own.Release, victims, budgets)
+		if err := v.decide(ctx); err != nil {
+			return nil, err
 		}
-	}
-
-	clusters := map[string]*preemption.Cluster{} // by release
-	for i := range variants {
-		v := &variants[i]
-		other := *s
-		other.Release, other.Victims, other.Budget = v.Release, v.Victims, v.Budgets
-		if err := other.vary(ctx, clusters, v); err != nil {
-			v.Error = err.Error()
-		}
+		variants = append(variants, v)
 	}
 	return variants, nil
 }
 
-// vary fills in the decision under the situation's rules.
-func (s *Situation) vary(ctx context.Context, clusters map[string]*preemption.Cluster, v *Variant) error {
+func (s *Situation) variations() []*Situation {
+	all := []*Situation{s, s.underOtherRules(), s.withoutSettings()}
+	vary := func(change func(*Situation)) {
+		other := s.withoutSettings()
+		change(other)
+		all = append(all, other)
+	}
+	if s.Rules != Library { // the library has these by default
+		vary(func(other *Situation) {
+			if other.Gang != nil {
+				other.Gang.Best = true
+			} else {
+				other.Victims = "best"
+			}
+		})
+		vary(func(other *Situation) { other.Budget = "exact" })
+	}
+	vary(func(other *Situation) { other.Budget = "respected" })
+	for _, release := range preemption.Releases() {
+		vary(func(other *Situation) { other.Rules, other.Release = "", release.String() })
+	}
+	return all
+}
+
+func (s *Situation) nameOfRules() string {
+	name := "kube-scheduler " + s.Release
+	if s.Rules == Library {
+		name = "the library"
+	}
+	if s.Victims == "best" {
+		name += ", Victims best"
+	}
+	name += map[string]string{"exact": ", Budgets counted exactly", "respected": ", Budgets respected"}[s.Budget]
+	if s.Gang != nil && s.Gang.Best {
+		name += ", Gang's placement best"
+	}
+	return name
+}
+
+func (v *Variant) decide(ctx context.Context) error {
+	s := v.situation
 	e, err := s.Evaluator()
 	if err != nil {
 		return err
@@ -65,16 +89,16 @@ func (s *Situation) vary(ctx context.Context, clusters map[string]*preemption.Cl
 	if err != nil {
 		return err
 	}
-	c := clusters[s.Release]
-	if c == nil {
-		if c, err = preemption.NewCluster(state); err != nil {
-			return err
-		}
-		clusters[s.Release] = c
+	c, err := preemption.NewCluster(state)
+	if err != nil {
+		return err
 	}
 	if s.Gang != nil {
 		g, planner := s.gang(pending)
 		r, err := e.PreemptGroup(ctx, c, g, planner)
+		if errors.Is(err, preemption.ErrGangRelease) {
+			r, err = &preemption.GangResult{Outcome: preemption.OutcomeIneligible}, nil
+		}
 		if err != nil {
 			return err
 		}
@@ -90,11 +114,4 @@ func (s *Situation) vary(ctx context.Context, clusters map[string]*preemption.Cl
 		v.Node = r.Node.Name
 	}
 	return nil
-}
-
-func orElse(s, otherwise string) string {
-	if s == "" {
-		return otherwise
-	}
-	return s
 }

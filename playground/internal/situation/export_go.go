@@ -27,7 +27,10 @@ func (s *Situation) Program() (string, error) {
 		put("// %s", strings.ReplaceAll(s.Title, "\n", " "))
 	}
 	put("func main() {")
-	put("cluster, err := preemption.NewCluster(preemption.ClusterState{\nRelease: preemption.Release%s,\nAsKubeScheduler: true,", strings.ReplaceAll(release.String(), ".", ""))
+	put("cluster, err := preemption.NewCluster(preemption.ClusterState{\nRelease: preemption.Release%s,", strings.ReplaceAll(release.String(), ".", ""))
+	if s.Rules != Library {
+		put("AsKubeScheduler: true,")
+	}
 	put("Nodes: []*preemption.Node{")
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
@@ -57,7 +60,8 @@ func (s *Situation) Program() (string, error) {
 	if len(s.Budgets) > 0 {
 		put("DisruptionBudgets: []*preemption.PodDisruptionBudget{")
 		for _, d := range s.Budgets {
-			put("{Namespace: %q, Name: %q, Selector: &preemption.Selector{MatchLabels: %#v}, Allowed: %d},", namespace, d.Name, d.Labels, d.Allowed)
+			put("{Namespace: %q, Name: %q, Selector: &preemption.Selector{MatchLabels: %#v}, Allowed: %d, Disrupted: %#v},",
+				namespace, d.Name, d.Labels, d.Allowed, d.Disrupted)
 		}
 		put("},")
 	}
@@ -104,11 +108,11 @@ func (s *Situation) askGang(put func(string, ...any)) {
 	for i := range s.Pending {
 		put("%s,", s.Pending[i].literal())
 	}
-	planner := "GivenPlacement"
-	if s.Gang.Best {
-		planner = "BestPlacement"
+	planner := "nil"
+	if _, chosen := s.gang(nil); chosen != nil {
+		planner = fmt.Sprintf("%T{}", chosen)
 	}
-	put("}}\nanswer, err := evaluator.PreemptGroup(context.Background(), cluster, gang, preemption.%s{})", planner)
+	put("}}\nanswer, err := evaluator.PreemptGroup(context.Background(), cluster, gang, %s)", planner)
 	put("if err != nil {\nlog.Fatal(err)\n}\nfmt.Print(answer.Explain())")
 }
 
@@ -130,6 +134,9 @@ func (p *Pod) literal() string {
 	put(p.Group != "", "Group: %q", p.Group)
 	put(p.Never, "PreemptionPolicy: preemption.PreemptNever")
 	put(p.Terminating, "Termination: preemption.TerminatingByPreemption")
+	put(p.Deleted, "Termination: preemption.TerminatingOther")
+	put(p.NotReady, "NotReady: true")
+	put(p.Unique, "Unique: true")
 	put(p.Start != 0, "Start: time.Unix(%d, 0)", p.Start)
 	put(p.Grace != 0, "GracePeriod: %d * time.Second", p.Grace)
 	owner := parseOwner(p.Owner)
@@ -138,13 +145,13 @@ func (p *Pod) literal() string {
 	return b.String()
 }
 
-func goAmounts(cpu, memory, gpu int64) string {
+func goAmounts(cpu int64, memory float64, gpu int64) string {
 	var b strings.Builder
 	if cpu != 0 {
 		fmt.Fprintf(&b, "preemption.CPU: %d,", cpu)
 	}
 	if memory != 0 {
-		fmt.Fprintf(&b, "preemption.Memory: %d << 20,", memory)
+		fmt.Fprintf(&b, "preemption.Memory: %s,", strings.Replace(memoryQuantity(memory), "Mi", " << 20", 1))
 	}
 	if gpu != 0 {
 		fmt.Fprintf(&b, "%q: %d,", GPU, gpu)

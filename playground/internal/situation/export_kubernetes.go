@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,31 +12,33 @@ import (
 	"example.com/preemption"
 )
 
-// YAML writes the situation as a List of Kubernetes objects, with the status that
-// the scheduler looks at: what kubectl get -o yaml would print of it, shortened to
-// what matters and what an API server requires. As JSON it can be imported again.
-func (s *Situation) YAML() (string, error) {
-	text, err := s.kubernetes()
-	if err != nil {
-		return "", err
-	}
-	var tree any
-	if err := json.Unmarshal(text, &tree); err != nil {
-		return "", err
-	}
-	var b strings.Builder
-	writeYAML(&b, tree, 0)
-	return b.String(), nil
+// settingsName is that of the ConfigMap which has what a situation says beyond its objects.
+const settingsName = "preemption-playground"
+
+// settings are the content of that ConfigMap.
+type settings struct {
+	Title   string  `json:"title,omitempty"`
+	Release string  `json:"release"`
+	Rules   string  `json:"rules,omitempty"`
+	Victims string  `json:"victims,omitempty"`
+	Budget  string  `json:"budgetPolicy,omitempty"`
+	Groups  []Group `json:"groups,omitempty"`
+	Gang    *Gang   `json:"gang,omitempty"`
+	// GroupOf names each pod's group, for which a pod has no field before 1.36.
+	GroupOf map[string]string `json:"groupOf,omitempty"`
+	Notes   []string          `json:"notes,omitempty"`
 }
 
-// kubernetes is the situation as a List in JSON.
-func (s *Situation) kubernetes() ([]byte, error) {
+// Objects writes the situation as a List of Kubernetes objects in JSON, with the status that the scheduler looks at.
+// kubectl can apply it, and [Import] reads it back.
+func (s *Situation) Objects() (string, error) {
 	release, err := preemption.ParseRelease(s.Release)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	list := object{APIVersion: "v1", Kind: "List", Items: s.priorityClasses()}
-	add := func(o object) { list.Items = append(list.Items, o) }
+	rest := settings{s.Title, s.Release, s.Rules, s.Victims, s.Budget, s.Groups, s.Gang, map[string]string{}, s.Notes}
+	items := s.priorityClasses()
+	add := func(o object) { items = append(items, o) }
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		o := object{APIVersion: "v1", Kind: "Node", Metadata: metadata{Name: n.Name, Labels: n.Labels}}
@@ -47,12 +48,12 @@ func (s *Situation) kubernetes() ([]byte, error) {
 		if pods == 0 {
 			pods = defaultPods
 		}
-		o.Status.Allocatable["pods"] = strconv.FormatInt(pods, 10)
+		o.Status.Allocatable["pods"] = quantityText(fmt.Sprint(pods))
 		add(o)
 	}
 	for _, p := range slices.Concat(s.Pods, s.Pending) {
-		if release.Before(preemption.Release136) { // its pods have no field for a group
-			p.Group = ""
+		if p.Group != "" && release.Before(preemption.Release136) {
+			rest.GroupOf[p.Name], p.Group = p.Group, ""
 		}
 		add(p.kubernetes())
 	}
@@ -68,18 +69,28 @@ func (s *Situation) kubernetes() ([]byte, error) {
 		o.Status = s.budgetStatus(&b)
 		add(o)
 	}
-	return json.Marshal(list)
+	text, err := json.Marshal(rest)
+	if err != nil {
+		return "", err
+	}
+	add(object{APIVersion: "v1", Kind: "ConfigMap", Metadata: metadata{Name: settingsName, Namespace: namespace}, Data: map[string]string{"settings": string(text)}})
+	text, err = json.MarshalIndent(map[string]any{"apiVersion": "v1", "kind": "List", "items": items}, "", "  ")
+	return string(text), err
 }
 
 func (s *Situation) budgetStatus(b *Budget) status {
 	healthy, selector := int32(0), b.budget().Selector
 	for _, p := range s.Pods {
-		if !p.Terminating && selector.Matches(p.Labels) {
+		if !p.Terminating && !p.Deleted && selector.Matches(p.Labels) {
 			healthy++
 		}
 	}
 	desired := max(healthy-b.Allowed, 0)
-	return status{DisruptionsAllowed: &b.Allowed, CurrentHealthy: &healthy, DesiredHealthy: &desired, ExpectedPods: &healthy}
+	disrupted := make(map[string]string)
+	for _, name := range b.Disrupted {
+		disrupted[name] = epoch.Format(time.RFC3339)
+	}
+	return status{DisruptedPods: disrupted, DisruptionsAllowed: &b.Allowed, CurrentHealthy: &healthy, DesiredHealthy: &desired, ExpectedPods: &healthy}
 }
 
 // intOrPercent returns a limit of a PDB. Kubernetes takes a string there only as a percentage.
@@ -148,97 +159,40 @@ func (p *Pod) kubernetes() object {
 	if p.Start != 0 {
 		o.Status.StartTime = epoch.Add(time.Duration(p.Start) * time.Second).Format(time.RFC3339)
 	}
-	if p.Terminating {
+	if p.Terminating || p.Deleted {
 		o.Metadata.DeletionTimestamp = epoch.Format(time.RFC3339)
-		o.Status.Conditions = []condition{{"DisruptionTarget", "True", "PreemptionByScheduler"}}
+	}
+	if p.Terminating {
+		o.Status.Conditions = []condition{preempted}
+	}
+	if p.Node != "" && !p.NotReady {
+		o.Status.Conditions = append(o.Status.Conditions, condition{Type: "Ready", Status: "True"})
+	}
+	if p.Unique != o.isUnique() {
+		o.Metadata.Annotations = map[string]string{safeToEvict: strconv.FormatBool(!p.Unique)}
 	}
 	o.Status.NominatedNodeName = p.Nominated
 	return o
 }
 
-func quantities(cpu, memory, gpu int64) resources {
+func quantities(cpu int64, memory float64, gpu int64) resources {
 	r := resources{}
 	if cpu != 0 {
-		r["cpu"] = strconv.FormatInt(cpu, 10) + "m"
+		r["cpu"] = quantityText(fmt.Sprint(cpu, "m"))
 	}
 	if memory != 0 {
-		r["memory"] = strconv.FormatInt(memory, 10) + "Mi"
+		r["memory"] = quantityText(memoryQuantity(memory))
 	}
 	if gpu != 0 {
-		r[GPU] = strconv.FormatInt(gpu, 10)
+		r[GPU] = quantityText(fmt.Sprint(gpu))
 	}
 	return r
 }
 
-// writeYAML writes what JSON was decoded to, keys in order, empty parts left out.
-// Strings are quoted as JSON quotes them, which YAML reads.
-func writeYAML(b *strings.Builder, v any, depth int) {
-	indent := strings.Repeat("  ", depth)
-	switch v := v.(type) {
-	case map[string]any:
-		keys := make([]string, 0, len(v))
-		for key := range v {
-			keys = append(keys, key)
-		}
-		slices.Sort(keys)
-		for _, key := range keys {
-			if isEmpty(v[key]) {
-				continue
-			}
-			fmt.Fprintf(b, "%s%s:", indent, quoteKey(key))
-			writeValue(b, v[key], depth+1)
-		}
-	case []any:
-		for _, x := range v {
-			var item strings.Builder
-			writeYAML(&item, x, depth+1)
-			text := strings.TrimPrefix(item.String(), indent+"  ")
-			fmt.Fprintf(b, "%s- %s", indent, text)
-		}
-	default:
-		fmt.Fprintf(b, "%s%s\n", indent, scalar(v))
+// memoryQuantity writes MiB if they are whole, and bytes otherwise.
+func memoryQuantity(mebibytes float64) string {
+	if bytes := bytesOf(mebibytes); bytes%bytesInAMeBi != 0 {
+		return fmt.Sprint(bytes)
 	}
-}
-
-func writeValue(b *strings.Builder, v any, depth int) {
-	switch v.(type) {
-	case map[string]any, []any:
-		b.WriteString("\n")
-		writeYAML(b, v, depth)
-	default:
-		fmt.Fprintf(b, " %s\n", scalar(v))
-	}
-}
-
-func scalar(v any) string {
-	text, err := json.Marshal(v)
-	if err != nil {
-		return `""` // nothing that JSON was decoded to fails
-	}
-	return string(text)
-}
-
-// needsQuotes matches the keys that are not plain words, and the words that YAML does not read as strings.
-var needsQuotes = regexp.MustCompile(`(?i)[^a-z]|^(y|n|yes|no|on|off|true|false|null)$`)
-
-func quoteKey(key string) string {
-	if needsQuotes.MatchString(key) {
-		return strconv.Quote(key)
-	}
-	return key
-}
-
-func isEmpty(v any) bool {
-	switch v := v.(type) {
-	case map[string]any:
-		for _, x := range v {
-			if !isEmpty(x) {
-				return false
-			}
-		}
-		return true
-	case []any:
-		return len(v) == 0
-	}
-	return false
+	return fmt.Sprint(int64(mebibytes), "Mi")
 }

@@ -7,8 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"example.com/preemption/internal/testkit/scenario"
 	"pgregory.net/rapid"
+
+	"example.com/preemption/internal/testkit/scenario"
 )
 
 // The exported scenario evicts the pods that the page evicts, under every policy.

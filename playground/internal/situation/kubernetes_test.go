@@ -22,11 +22,12 @@ func importShop(t *testing.T, kubelet, selector string) (*Situation, []string) {
 		items = append(items, fmt.Sprintf(`{"kind": "Node", "metadata": {"name": %q},
 			"status": {"allocatable": {"cpu": "1"}, "nodeInfo": {"kubeletVersion": %q}}}`, node, kubelet))
 	}
-	s, notes, err := Import([]byte(`{"kind": "List", "items": [` + strings.Join(items, ",") + `]}`))
+	s, err := Import([]byte(`{"kind": "List", "items": [` + strings.Join(items, ",") + `]}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s, notes
+	s.Rules = ""
+	return s, s.Notes
 }
 
 func TestImportedPDBCoversItsOwnNamespace(t *testing.T) {

@@ -2,6 +2,8 @@ package situation
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -54,17 +56,20 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 	for i := range s.Budgets {
 		// The time line starts from what the PDB allows on the page, as the decision does.
 		spec := simulate.Budget{PodDisruptionBudget: s.Budgets[i].budget(), Observed: true}
-		if spec.MinAvailable, err = amountOf(s.Budgets[i].Min); err != nil {
-			return nil, err
+		if spec.MinAvailable, err = amountOf(s.Budgets[i].Min); err == nil {
+			spec.MaxUnavailable, err = amountOf(s.Budgets[i].Max)
 		}
-		if spec.MaxUnavailable, err = amountOf(s.Budgets[i].Max); err != nil {
-			return nil, err
+		if err != nil {
+			return nil, fmt.Errorf("budget %s: %w", s.Budgets[i].Name, err)
 		}
 		if spec.MinAvailable != nil || spec.MaxUnavailable != nil {
 			w.Budgets = append(w.Budgets, spec)
 		}
 	}
 	r, err := simulate.Run(ctx, w)
+	if errors.Is(err, preemption.ErrGangRelease) {
+		return nil, errNoGangs
+	}
 	if err != nil {
 		return nil, err
 	}

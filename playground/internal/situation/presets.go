@@ -11,7 +11,7 @@ var newestRelease = preemption.ReleaseNewest.String()
 // Presets are the situations that the page offers. It opens on the first.
 func Presets() []Situation {
 	return []Situation{
-		simplest(),
+		lastReplica(),
 		article("A budget over the batch pods: five victims, two of them violate it", 10_000, 3000, true, false),
 		article("Five full nodes: 3000m asked for, and emptying a node frees 2500m", 1000, 3000, false, false),
 		article("The same pod with priority 10000: six victims on one node", 10_000, 3000, false, false),
@@ -21,18 +21,21 @@ func Presets() []Situation {
 	}
 }
 
-// simplest is two full nodes, and one victim of the lowest priority.
-func simplest() Situation {
-	run := func(app, node string, priority int32) Pod {
+// lastReplica is two full nodes. kube-scheduler evicts the youngest pod, which is the only one of its service.
+func lastReplica() Situation {
+	run := func(name, app, node string, priority int32, start int64) Pod {
 		return Pod{
-			Name: app, Node: node, Priority: priority, CPU: 1000, Start: 60, Grace: 30,
+			Name: name, Node: node, Priority: priority, CPU: 1000, Memory: 1024, Start: start, Grace: 30,
 			Labels: map[string]string{"app": app}, Owner: "ReplicaSet/" + app,
 		}
 	}
 	return Situation{
-		Title: "Two full nodes: the pod of the lowest priority is evicted", Release: newestRelease,
-		Nodes:   []Node{{Name: "node-1", CPU: 2000}, {Name: "node-2", CPU: 2000}},
-		Pods:    []Pod{run("db", "node-1", 2000), run("report", "node-1", 100), run("cache", "node-2", 500), run("batch", "node-2", 10)},
+		Title: "Two full nodes: the library spares the last replica of checkout", Release: newestRelease, Rules: Library,
+		Nodes: []Node{{Name: "node-1", CPU: 2000, Memory: 8192}, {Name: "node-2", CPU: 2000, Memory: 8192}},
+		Pods: []Pod{
+			run("db", "db", "node-1", 2000, 60), run("checkout", "checkout", "node-1", 100, 240),
+			run("search-1", "search", "node-2", 100, 120), run("search-2", "search", "node-2", 100, 180),
+		},
 		Pending: []Pod{{Name: "web", Priority: 1000, CPU: 1000, Labels: map[string]string{"app": "web"}, Owner: "ReplicaSet/web"}},
 	}
 }

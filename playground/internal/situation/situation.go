@@ -1,23 +1,25 @@
 // Package situation is what the playground plays with: a small cluster with its
 // budgets and a pending pod or gang, and how to decide. It can be written as a
-// link, a scenario file, a Go program and YAML, and read from a link or from what
-// kubectl prints.
+// link, a scenario file, a Go program and Kubernetes objects, and read from a link or
+// from such objects.
 package situation
 
 import (
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"example.com/preemption"
 )
 
-// A Situation is plain data in JSON's terms: cpu in millicores, memory in MiB, GPUs
+// A Situation is plain data in JSON's terms: cpu in millicores, memory in MiB with any fraction, GPUs
 // in whole ones, starts in seconds after some beginning, 0 for a pod that has not
 // started.
 type Situation struct {
 	Title   string   `json:"title,omitempty"`
 	Release string   `json:"release"`
+	Rules   string   `json:"rules,omitempty"`   // Library, or "" for those of kube-scheduler
 	Victims string   `json:"victims,omitempty"` // "" or "best"
 	Budget  string   `json:"budgetPolicy,omitempty"`
 	Nodes   []Node   `json:"nodes"`
@@ -27,13 +29,18 @@ type Situation struct {
 	// Pending pods, one unless they are a gang.
 	Pending []Pod `json:"pending"`
 	Gang    *Gang `json:"gang,omitempty"`
+	// Notes say what an import has left out.
+	Notes []string `json:"notes,omitempty"`
 }
+
+// Library is the Rules of a situation that follows the library's own.
+const Library = "library"
 
 // A Node of the cluster.
 type Node struct {
 	Name     string            `json:"name"`
 	CPU      int64             `json:"cpu"`
-	Memory   int64             `json:"memory,omitempty"`
+	Memory   float64           `json:"memory,omitempty"`
 	GPU      int64             `json:"gpu,omitempty"`
 	Pods     int64             `json:"pods,omitempty"` // how many it takes; 0: 110
 	Cordoned bool              `json:"cordoned,omitempty"`
@@ -46,7 +53,7 @@ type Pod struct {
 	Node         string            `json:"node,omitempty"`
 	Priority     int32             `json:"priority"`
 	CPU          int64             `json:"cpu,omitempty"`
-	Memory       int64             `json:"memory,omitempty"`
+	Memory       float64           `json:"memory,omitempty"`
 	GPU          int64             `json:"gpu,omitempty"`
 	Start        int64             `json:"start,omitempty"`
 	Grace        int64             `json:"grace,omitempty"` // seconds
@@ -54,8 +61,11 @@ type Pod struct {
 	Owner        string            `json:"owner,omitempty"` // KIND/NAME
 	Group        string            `json:"group,omitempty"`
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	Never        bool              `json:"never,omitempty"` // its preemption policy
-	Terminating  bool              `json:"terminating,omitempty"`
+	Never        bool              `json:"never,omitempty"`       // its preemption policy
+	Terminating  bool              `json:"terminating,omitempty"` // as the victim of a preemption
+	Deleted      bool              `json:"deleted,omitempty"`     // it terminates for another reason
+	NotReady     bool              `json:"notReady,omitempty"`
+	Unique       bool              `json:"unique,omitempty"`
 	Nominated    string            `json:"nominated,omitempty"`
 }
 
@@ -71,6 +81,8 @@ type Budget struct {
 	Name    string            `json:"name"`
 	Labels  map[string]string `json:"labels"`
 	Allowed int32             `json:"allowed"`
+	// Disrupted are the pods whose eviction it has counted already.
+	Disrupted []string `json:"disrupted,omitempty"`
 	// What its owner asks for, if that is known: "1", "50%".
 	Min string `json:"min,omitempty"`
 	Max string `json:"max,omitempty"`
@@ -129,7 +141,10 @@ func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) 
 		errs = append(errs, fmt.Errorf("%d nodes and %d pods are more than the page shows: at most %d and %d",
 			len(s.Nodes), len(s.Pods)+len(s.Pending), mostNodes, mostPods))
 	}
-	state := preemption.ClusterState{Release: release, AsKubeScheduler: true}
+	if s.Rules != "" && s.Rules != Library {
+		errs = append(errs, fmt.Errorf("the rules %q are not known: want %s, or none for those of kube-scheduler", s.Rules, Library))
+	}
+	state := preemption.ClusterState{Release: release, AsKubeScheduler: s.Rules != Library}
 	for i := range s.Nodes {
 		state.Nodes = append(state.Nodes, s.Nodes[i].node())
 	}
@@ -163,7 +178,7 @@ func (n *Node) node() *preemption.Node {
 	return &preemption.Node{
 		Name: n.Name, Labels: n.Labels, Unschedulable: n.Cordoned,
 		Allocatable: preemption.Resources{
-			preemption.CPU: n.CPU, preemption.Memory: n.Memory * bytesInAMeBi, GPU: n.GPU, preemption.PodCount: pods,
+			preemption.CPU: n.CPU, preemption.Memory: bytesOf(n.Memory), GPU: n.GPU, preemption.PodCount: pods,
 		},
 	}
 }
@@ -173,13 +188,13 @@ func (p *Pod) pod() *preemption.Pod {
 		Namespace: namespace, Name: p.Name, UID: p.Name, Labels: p.Labels, Priority: p.Priority,
 		NodeName: p.Node, NominatedNode: p.Nominated, Group: p.Group, NodeSelector: p.NodeSelector,
 		Owner: parseOwner(p.Owner), GracePeriod: time.Duration(p.Grace) * time.Second,
-		Requests: preemption.Resources{},
+		Requests: preemption.Resources{}, NotReady: p.NotReady, Unique: p.Unique,
 	}
 	if p.CPU != 0 {
 		q.Requests[preemption.CPU] = p.CPU
 	}
 	if p.Memory != 0 {
-		q.Requests[preemption.Memory] = p.Memory * bytesInAMeBi
+		q.Requests[preemption.Memory] = bytesOf(p.Memory)
 	}
 	if p.GPU != 0 {
 		q.Requests[GPU] = p.GPU
@@ -193,11 +208,33 @@ func (p *Pod) pod() *preemption.Pod {
 	if p.Terminating {
 		q.Termination = preemption.TerminatingByPreemption
 	}
+	if p.Deleted {
+		q.Termination = preemption.TerminatingOther
+	}
 	return q
 }
+
+// bytesOf loses nothing, because a number of bytes is exact in MiB as a float64.
+func bytesOf(mebibytes float64) int64 { return int64(math.Ceil(mebibytes * bytesInAMeBi)) }
 
 func (b *Budget) budget() *preemption.PodDisruptionBudget {
 	return &preemption.PodDisruptionBudget{
 		Namespace: namespace, Name: b.Name, Selector: &preemption.Selector{MatchLabels: b.Labels}, Allowed: b.Allowed,
+		Disrupted: b.Disrupted,
 	}
+}
+
+// idleBudgets says for each PDB that covers no pod, whatever its labels, why that is so.
+func (s *Situation) idleBudgets(release preemption.Release) map[string]string {
+	idle := make(map[string]string)
+	for _, b := range s.Budgets {
+		switch {
+		case s.Rules == Library:
+		case b.budget().Selector.Validate() != nil:
+			idle[b.Name] = "It covers no pod, because Kubernetes allows no such label."
+		case len(b.Labels) == 0 && release.Before(preemption.Release138) && s.Budget != "respected":
+			idle[b.Name] = "It covers no pod, because kube-scheduler ignores an empty selector before 1.38."
+		}
+	}
+	return idle
 }

@@ -89,7 +89,7 @@ func (d *Decision) Step(i int) (*Step, error) {
 	}
 	m, r := d.moments[i], d.moments[i].report
 	if m.kind == "choose" {
-		return &Step{Kind: m.kind, Node: d.Node, Text: d.Headline, Gone: d.Victims, Pods: d.Victims}, nil
+		return &Step{Kind: m.kind, Node: d.Node, Text: d.Headline + d.why, Gone: d.Victims, Pods: d.Victims}, nil
 	}
 	node, pod := r.Node.Name, d.preemptor.Name
 	s := &Step{Kind: m.kind, Node: node}
@@ -116,7 +116,7 @@ func (d *Decision) Step(i int) (*Step, error) {
 		if refusedEmpty(r) {
 			s.Verdict, s.Text = "refused", fmt.Sprintf("Even so: %s.", r.Status.Message())
 		}
-		s.Text = fmt.Sprintf("Remove all pods of lower priority from %s: %s. %s", node, strings.Join(s.Gone, ", "), s.Text)
+		s.Text = fmt.Sprintf("Remove all pods that may be evicted from %s: %s. %s", node, strings.Join(s.Gone, ", "), s.Text)
 	case "classify":
 		v := &r.Violating[m.at]
 		s.Gone, s.Pods = namesOf(r.Removed), podNames(v.Victim.Pods)
