@@ -42,8 +42,7 @@ func (d *Decider) stuckPods(now time.Time) map[types.UID]*v1.Pod {
 // not stop either. Only victims of preemption count, so each node gets one try. It reads the snapshot, so
 // it may only run in the scheduling cycle.
 //
-// A critical preemptor, such as a node's network agent, may have no other node. So it gets a try of its own, which is
-// over once one of its victims is stuck too.
+// A critical preemptor, such as a node's network agent, only prefers other nodes, until one of its victims is stuck too.
 func (g *guard) spareHangingNodes(p *preemptor) {
 	isStuck := func(victim *v1.Pod) bool { return g.stuck[victim.UID] != nil }
 	p.metStuck = p.metStuck || slices.ContainsFunc(g.d.evictedFrom(p.room), isStuck)
@@ -55,6 +54,19 @@ func (g *guard) spareHangingNodes(p *preemptor) {
 			g.stuck[pod.UID] = victim
 		}
 	}
+}
+
+// mayTryBesideStuck reports whether a preemptor that has found no other victims may evict beside a stuck one. Only that pod
+// may be at fault, so the preemptor gets one try, which is over once one of its own victims is stuck too.
+func (g *guard) mayTryBesideStuck(p *preemptor) bool {
+	return g != nil && g.held.rules.Has(RuleStuck) && !p.metStuck
+}
+
+// besideStuck returns a guard that undoes spareHangingNodes.
+func (g *guard) besideStuck() *guard {
+	bold := g.again()
+	bold.stuck = g.d.stuckPods(g.now)
+	return bold
 }
 
 func (g *guard) stuckVictimsByNode() map[string]*v1.Pod {
