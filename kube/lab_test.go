@@ -24,6 +24,8 @@ type lab struct {
 	tracker *kube.Tracker // nil builds a new cluster for each decision
 	objects kube.Objects
 
+	imitates bool // it decides as kube-scheduler
+
 	// These say how far a clock is ahead. The scheduler's requests go to one API server, and all others may go to a second.
 	schedulersServer, othersServer, kubelets time.Duration
 
@@ -90,7 +92,7 @@ func (l *lab) budget(b *policyv1.PodDisruptionBudget) {
 }
 
 func (l *lab) imitateKubeScheduler() {
-	l.objects.AsKubeScheduler = true
+	l.imitates = true
 	if l.tracker != nil {
 		l.check(l.tracker.ImitateKubeScheduler())
 	}
@@ -188,6 +190,7 @@ func (l *lab) withCluster(f func(*preemption.Cluster)) {
 	}
 	state, err := l.objects.State(preemption.Release137)
 	l.check(err)
+	state.AsKubeScheduler = l.imitates
 	c, err := preemption.NewCluster(state)
 	l.check(err)
 	f(c)

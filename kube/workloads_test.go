@@ -48,7 +48,7 @@ func TestAPDBWithAnInvalidSelectorCoversNoPod(t *testing.T) {
 				})
 				prepare(l)
 				l.withCluster(func(c *preemption.Cluster) {
-					if warned := len(c.Warnings()) > 0; l.objects.AsKubeScheduler && warned != (want == "web-01") {
+					if warned := len(c.Warnings()) > 0; l.imitates && warned != (want == "web-01") {
 						l.t.Errorf("the warnings are %v", c.Warnings())
 					}
 				})

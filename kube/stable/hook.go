@@ -69,11 +69,6 @@ func (t *Tracker) ImitateKubeScheduler() error {
 			t.sync(k)
 		}
 	}
-	for _, k := range t.inOrder(maps.Keys(t.objects)) {
-		if p, isPod := t.objects[k].(*v1.Pod); isPod && isMirror(p) {
-			t.sync(k)
-		}
-	}
 	return nil
 }
 

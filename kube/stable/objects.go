@@ -33,9 +33,6 @@ type Objects struct {
 	Hook PodHook
 	// Newer is that of [Converter].
 	Newer func(*v1.Pod) NewerFields
-	// AsKubeScheduler sets [preemption.ClusterState.AsKubeScheduler]. Without it the mirror of a static pod gets the
-	// highest priority, because deleting it would free nothing.
-	AsKubeScheduler bool
 }
 
 // State converts all objects. The error joins all that is wrong, an
@@ -47,7 +44,7 @@ type Objects struct {
 // The state's Now is the API server's time, as far as its stamps on the nodes and pods show it. In a quiet cluster
 // only their managedFields do. Stamps that were in the future when the newest victim was deleted do not count.
 func (o *Objects) State(release preemption.Release) (preemption.ClusterState, error) {
-	s := preemption.ClusterState{Release: release, Queues: slices.Clone(o.Queues), AsKubeScheduler: o.AsKubeScheduler}
+	s := preemption.ClusterState{Release: release, Queues: slices.Clone(o.Queues)}
 	err := list.Join(list.Nil("node", o.Nodes), list.Nil("pod", o.Pods), list.Nil("disruption budget", o.PodDisruptionBudgets),
 		list.Nil("priority class", o.PriorityClasses), list.Nil("namespace", o.Namespaces))
 	if err != nil {
@@ -68,9 +65,6 @@ func (o *Objects) State(release preemption.Release) (preemption.ClusterState, er
 			continue
 		}
 		pod, group, err := o.Hook.convert(converter, p)
-		if err == nil && !o.AsKubeScheduler {
-			keepIfStatic(p, pod)
-		}
 		s.Pods, errs = list.Collect(s.Pods, pod, errs, err)
 		if group == nil {
 			continue

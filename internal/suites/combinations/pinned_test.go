@@ -27,7 +27,6 @@ func TestSparingPinnedKeepsTheCostFirst(t *testing.T) {
 type pinnedScene struct {
 	nodes      int
 	queue      string
-	agentOwner string
 	agentStart time.Time // The web pods have started at noon.
 }
 
@@ -36,8 +35,8 @@ func pinnedScenes() map[string]pinnedScene {
 	for tenants, queue := range map[string]string{"without queues": "", "in a queue": "rest"} {
 		for _, nodes := range list(1, 20) {
 			name := fmt.Sprintf("%s/%d nodes/", tenants, nodes)
-			scenes[name+"a younger DaemonSet pod"] = pinnedScene{nodes: nodes, queue: queue, agentOwner: "DaemonSet", agentStart: noon.Add(time.Hour)}
-			scenes[name+"an older static pod"] = pinnedScene{nodes: nodes, queue: queue, agentOwner: "Node", agentStart: noon.Add(-time.Hour)}
+			scenes[name+"a younger DaemonSet pod"] = pinnedScene{nodes: nodes, queue: queue, agentStart: noon.Add(time.Hour)}
+			scenes[name+"an older DaemonSet pod"] = pinnedScene{nodes: nodes, queue: queue, agentStart: noon.Add(-time.Hour)}
 		}
 	}
 	return scenes
@@ -50,7 +49,7 @@ func (p pinnedScene) state() state {
 	}
 	for _, n := range s.Nodes {
 		agent, web := pod("agent-"+n.Name, p.queue, n.Name, 0, gpus(4)), pod("web-"+n.Name, p.queue, n.Name, 0, gpus(4))
-		agent.Owner.Kind, agent.Start, web.Start = p.agentOwner, p.agentStart, noon
+		agent.Owner.Kind, agent.Start, web.Start = "DaemonSet", p.agentStart, noon
 		s.Pods = append(s.Pods, agent, web)
 	}
 	return s
