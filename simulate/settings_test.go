@@ -136,6 +136,9 @@ func (c *crowd) addQueues() {
 func (c *crowd) addSettings(t testing.TB) {
 	var drawn []setting
 	for _, field := range reflect.VisibleFields(reflect.TypeFor[preemption.Evaluator]()) {
+		if !field.IsExported() {
+			continue
+		}
 		draw, oneIn := settings[field.Name], 6
 		if draw == nil {
 			t.Fatalf("no world sets Evaluator.%s: add it to settings", field.Name)
