@@ -330,7 +330,7 @@ func TestPreemptorThatWasCreatedAgainEvictsNobody(t *testing.T) {
 // A rollout has deleted the worker, which may take an hour. The pod has evicted nobody.
 func TestPodThatWaitsForARolloutNoticesARelaxedPDB(t *testing.T) {
 	eachPreemptor(t, guarded, func(t *testing.T, s setup, path string) {
-		s.pods[2].DeletionTimestamp = new(metav1.Now())
+		s.pods[2].DeletionTimestamp = new(metav1.NewTime(time.Now().Add(time.Hour)))
 		b, a := newPolicyBench(t, s), urgent("a")
 		if status := b.attempt(path, a); len(b.nominated["n3"]) != 1 || b.requests() != "" {
 			t.Fatalf("%v, requests %q; want it to wait on n3", status, b.requests())

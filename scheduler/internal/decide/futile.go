@@ -49,6 +49,14 @@ type choice struct {
 	futile bool // the answer has come to nothing before, but no other will do
 }
 
+// preemptor returns nil if the library has not decided.
+func (c choice) preemptor() *preemption.Pod {
+	if c.Result == nil {
+		return nil
+	}
+	return c.Preemptor
+}
+
 // passOver replaces the best answer if that is futile and another will do.
 func (a *attempt) passOver(e preemption.Evaluator, best *preemption.Result) (choice, error) {
 	if a.guard == nil || a.policy.Shadow || isWait(best) || best.Outcome != preemption.OutcomePreempt {

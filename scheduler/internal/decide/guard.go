@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/ownrules"
 	"example.com/preemption/internal/redact"
 	"example.com/preemption/kube"
 	"example.com/preemption/kube/stable/ledger"
@@ -98,8 +99,8 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 	if g == nil {
 		return nil
 	}
-	e.Victims, e.Budgets, e.Orders = g.victimPolicy(), g.budgetPolicy, g.orders
-	e.SpareLastReplicas, e.RecentVictims = true, g.d.siblings.recent.list()
+	g.setOwnRules(e)
+	e.Victims, e.Orders = g.victimPolicy(), g.orders
 	if rules := g.d.policy.Eligible(g.now); rules != nil {
 		restrict(e, func(v *preemption.Victim) bool { return rules(nil, v, nil) })
 	}
@@ -122,14 +123,20 @@ func (g *guard) configure(e *preemption.Evaluator) (vetoes map[*preemption.Node]
 	return vetoes
 }
 
-// victimPolicy keeps the greedy choice where a program's hooks say what is best, because the search for the best set
-// cannot follow those.
+// victimPolicy asks for the best victims. The library would not search for them by itself, because the profile's filters look like a
+// custom dry run; see TestBestVictimsAreTheOnesEvicted. It leaves the choice to the library where a program's hooks say what is best.
 func (g *guard) victimPolicy() preemption.VictimPolicy {
 	_, err := preemption.SelectBestVictimsOnNode(preemption.NodeCase{}, g.orders...) // it checks the orders first
 	if errors.Is(err, preemption.ErrOrders) || g.d.customImportance() != nil {
 		return preemption.VictimsReprieve
 	}
 	return preemption.VictimsBest
+}
+
+// setOwnRules has an evaluator decide by the library's own rules.
+func (g *guard) setOwnRules(e *preemption.Evaluator) {
+	ownrules.Set(e, true)
+	e.Budgets, e.RecentVictims = g.budgetPolicy, g.d.siblings.recent.list()
 }
 
 // restrict adds a rule about whole victims to the evaluator's Eligible.

@@ -4,10 +4,12 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // A phase is a state of the drawing in the package comment.
@@ -37,7 +39,8 @@ type preemptor struct {
 	retry retry
 	place place
 	// lookAgain, unless it is zero, is when to check that the victims that it waits for are not stuck.
-	lookAgain time.Time
+	lookAgain   time.Time
+	wokenAtSize int // how many pending members a group had when it was last woken for new ones
 
 	// Only attempts use these, so they need no lock. Each may be nil.
 	room      *room // the latest that it has made
@@ -47,11 +50,12 @@ type preemptor struct {
 	metStuck     bool // one of its own victims has got stuck
 	lostRoom     bool // it has lost a node that it had begun to clear
 	firstRefused time.Time
-	endOfWaits   time.Time // zero until it first waits for terminating pods
-	pace         pace      // of a group
+	endOfWaits   time.Time           // zero until it first waits for terminating pods
+	pace         pace                // of a group
+	considered   sets.Set[types.UID] // the members of a group at its last search
 
-	round   *round   // the latest, whose victims may outlast a back-off
-	intent  Decision // in shadow mode, what the policy would have done
+	round   *round                 // the latest, whose victims may outlast a back-off
+	intent  atomic.Pointer[intent] // only in shadow mode
 	backoff backoff
 
 	since   time.Time // when it was first held back

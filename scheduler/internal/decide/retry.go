@@ -81,7 +81,26 @@ func (c *checkup) visit(uid types.UID, p *preemptor) bool {
 		p.lookAgain = time.Time{}
 		p.retry.request(c.now)
 	}
+	if p.phase == phaseClearing || p.phase == phaseWaiting {
+		c.wakeForLateMembers(p)
+	}
 	return true
+}
+
+// wakeForLateMembers has a group tried again once it has gained members. The queue would keep them until its victims are gone.
+func (c *checkup) wakeForLateMembers(p *preemptor) {
+	first := p.pods[0]
+	if !c.features.EnableGenericWorkload || first.Spec.SchedulingGroup == nil || first.Spec.SchedulingGroup.PodGroupName == nil {
+		return
+	}
+	group, err := c.handle.PodGroupManager().PodGroupStates().Get(first.Namespace, *first.Spec.SchedulingGroup.PodGroupName)
+	if err != nil { // it has been deleted
+		return
+	}
+	if n := len(group.UnscheduledPods()); n > len(p.pods) && n != p.wokenAtSize {
+		p.wokenAtSize = n
+		p.retry.request(c.now)
+	}
 }
 
 // over reports whether the preemptor should be tried again.

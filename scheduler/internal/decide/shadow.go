@@ -1,15 +1,20 @@
 package decide
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/klog/v2"
 	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 	fwk "k8s.io/kube-scheduler/framework"
+	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
+	"example.com/preemption"
 	"example.com/preemption/kube/stable/ledger"
 )
 
@@ -35,15 +40,36 @@ const (
 // shadow leaves the decision to kube-scheduler, and keeps the policy's for the comparison.
 func (a *attempt) shadow() (*fwk.PostFilterResult, *fwk.Status) {
 	a.decide()
-	a.turn.preemptor.intend(a.decision)
+	e, in := a.plain(), &intent{Decision: a.decision}
+	e.Interface = judgedDryRun{e.Interface, a.guard, a.choice.preemptor(), in}
+	a.turn.preemptor.intent.Store(in)
 	a.guard, a.wait, a.decision = nil, nil, Decision{Pod: a.pod, Reason: "the policy is a shadow"}
-	return a.plain().Preempt(a.ctx, a.cycle, a.pod, a.statuses)
+	return e.Preempt(a.ctx, a.cycle, a.pod, a.statuses)
 }
 
-func (p *preemptor) intend(intent Decision) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.intent = intent
+// An intent is what the policy would have done.
+type intent struct {
+	Decision
+	harmful sync.Map // the nodes on which kube-scheduler's victims are as cheap as the policy's, but do a harm that those avoid
+}
+
+// judgedDryRun has the library judge kube-scheduler's victims. When they are evicted, its cluster may have moved on.
+type judgedDryRun struct {
+	upstream.Interface
+	guard     *guard
+	preemptor *preemption.Pod
+	intent    *intent
+}
+
+func (j judgedDryRun) SelectVictimsOnNode(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo,
+	potential []*upstream.DomainVictim, budgets []*policyv1.PodDisruptionBudget) ([]*v1.Pod, int, *fwk.Status) {
+	victims, violations, status := j.Interface.SelectVictimsOnNode(ctx, cycle, pod, node, potential, budgets)
+	ours := &j.intent.Decision
+	if len(victims) > 0 && ours.Outcome == Preempts && equallyGood(j.guard, ours, victims, ours.Violations) &&
+		j.guard.spares(j.preemptor, ours.Victims, victims, true) {
+		j.intent.harmful.Store(node.Node().Name, true)
+	}
+	return victims, violations, status
 }
 
 // A comparison is the policy's view of a preemption, from before its victims count in the ledger.
@@ -54,11 +80,10 @@ type comparison struct {
 	spares bool // the policy's victims avoid an outage, or spare unique pods
 }
 
-func (d *Decider) compareWithIntent(p *preemptor, g *guard, victims []*v1.Pod) *comparison {
-	p.mu.Lock()
-	intent := p.intent
-	p.mu.Unlock()
-	return &comparison{g, intent, time.Now(), d.harmBy(intent.Victims).avoids(d.harmBy(victims))}
+func (p *preemptor) compareWithIntent(g *guard, node string) *comparison {
+	in := cmp.Or(p.intent.Load(), &intent{}) // a group has none
+	_, spares := in.harmful.Load(node)
+	return &comparison{g, in.Decision, time.Now(), spares}
 }
 
 // reportShadow reports a round that has evicted anybody. kube-scheduler repeats one that has failed.

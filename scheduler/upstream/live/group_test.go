@@ -65,6 +65,26 @@ func TestGroupUnderAPolicy(t *testing.T) {
 	}
 }
 
+// Four workers fit on one node. kube-scheduler would spread them, and evict a pod on each of four.
+func TestGroupGetsTheLibrarysPlan(t *testing.T) {
+	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.GenericWorkload, true)
+	c := newCluster(t)
+	c.class("low", 100)
+	c.class("urgent", 1000)
+	for i := range 4 {
+		c.node(fmt.Sprint("node-", i), "4")
+		c.pod(fmt.Sprint("batch-", i), fmt.Sprint("node-", i), "low", "batch", "4", time.Now().Add(-time.Hour))
+	}
+	c.startSchedulerWith(strings.NewReplacer(), "--feature-gates=GenericWorkload=true")
+	c.gate.open()
+	c.gang("gang", "urgent", 4, "1")
+	c.awaitPods("gang", 4, func(p *v1.Pod) bool { return p.Status.NominatedNodeName != "" })
+	c.awaitPods("batch", 1, func(p *v1.Pod) bool { return p.DeletionTimestamp != nil && targeted(p) })
+	c.finishTerminating()
+	c.awaitPods("gang", 4, bound)
+	c.awaitPods("batch", 3, func(p *v1.Pod) bool { return p.DeletionTimestamp == nil })
+}
+
 func TestGroupGivesUpTheRoomThatItKept(t *testing.T) {
 	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.GenericWorkload, true)
 	c := newCluster(t)
