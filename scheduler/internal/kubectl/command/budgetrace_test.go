@@ -28,8 +28,8 @@ func TestOnlyASchedulerThatTrustsThePDBStatusRaces(t *testing.T) {
 		{"a sample", burst, "", with("nodes: Sample"), 0, kept},
 		{"kube-scheduler", burst, "", "simulate -o wide", 0, broken},
 		{"shadow mode", burst, "", with("shadow: true, budgets: Respected"), 0, broken},
-		{"a pending pod group", cluster + group + podDoc("q", "Job", "", 50, 2, member), "", with(""), 0, broken},
-		{"a new pod group", cluster + group, job, with(""), 0, broken},
+		{"a pending pod group", cluster + group + podDoc("q", "Job", "", 50, 2, member), "", with(""), 0, kept},
+		{"a new pod group", cluster + group, job, with(""), 0, kept},
 		{"a running pod group", burst + group + nodeDoc("c1") + podDoc("train", "Job", "c1", 50, 4, member), "", with(""), 0, kept},
 	})
 	runSilentCases(t, []commandCase{{"no warning for the plugin", burst, "", with(""), 0, "a race"}})

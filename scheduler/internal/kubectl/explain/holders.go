@@ -19,7 +19,7 @@ import (
 // evict it for that, or returns "".
 func holder(s *situation.Situation, pod *preemption.Pod, n *preemption.NodeReport) string {
 	for _, c := range []preemption.Cause{n.Cause, n.FilterCause} {
-		if c.Pod != nil && c.Pod.NodeName == "" && c.TopologyKey != "" && s.EvaluatorFor(pod).CountNominees {
+		if c.Pod != nil && c.Pod.NodeName == "" && c.TopologyKey != "" && s.CountsNominees(pod) {
 			return fmt.Sprintf("nominated pods such as %s count as if they had started, and rule out %s=%s", c.Pod, c.TopologyKey, c.Domain)
 		}
 		if c.Pod != nil && c.Pod.NodeName != "" && c.Pod.NodeName != n.Node.Name {

@@ -5,20 +5,21 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/ownrules"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 	"example.com/preemption/simulate"
 )
 
-// This file explains the decisions in which the plugin spares a last replica.
+// This file explains the decisions in which the plugin spares a last replica, a unique pod or a pinned one.
 
 func withoutSparing(e preemption.Evaluator) *preemption.Evaluator {
-	e.SpareLastReplicas, e.Contrast = false, false
-	return &e
+	e.Contrast = false
+	return new(ownrules.WithoutSparing(e))
 }
 
 // spares reports whether a decision would have had other victims without the rule.
 func spares(ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, r *preemption.Result) (bool, error) {
-	if !e.SpareLastReplicas || r == nil || r.Outcome != preemption.OutcomePreempt {
+	if !ownrules.IsSet(&e) || r == nil || r.Outcome != preemption.OutcomePreempt {
 		return false, nil
 	}
 	first, err := withoutSparing(e).Preempt(ctx, c, r.Preemptor)

@@ -2,6 +2,7 @@ package situation
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 	"example.com/preemption/scheduler/internal/decide"
 )
 
-// The plugin waits for no stuck pod. Nor does it evict beside a stuck victim, because the node may be at fault.
+// The plugin waits for no stuck pod. It avoids evicting beside a stuck victim, because the node may be at fault.
 
 // hangs says what the input shows of stuck pods.
 type hangs struct {
@@ -40,19 +41,32 @@ func (s *Situation) stuckOn(n *preemption.Node) (stuck []*preemption.Pod) {
 	return stuck
 }
 
-// sparingStuck returns both rules as an Eligible, or nil if they cannot matter. A critical pod may have no other node, so
-// it gets a try of its own beside a stuck victim.
+// sparingStuck returns both rules as an Eligible, or nil if they cannot matter. A critical pod, and one that has no other victims,
+// gets one try beside a stuck victim.
 func (s *Situation) sparingStuck(preemptor *preemption.Pod, now time.Time) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
 	if !s.Config.ownRules || !s.hangs().possible {
 		return nil
 	}
 	notStuck := preemption.SpareStuck(now, decide.Overdue)
-	if preemptor.Priority >= waiting.CriticalPriority && !s.hangs().victimOn[preemptor.NominatedNode] {
-		return notStuck
-	}
-	return preemption.EligibleIfAll(notStuck, func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+	both := preemption.EligibleIfAll(notStuck, func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
 		return !slices.ContainsFunc(v.Pods, s.RunsBesideStuckVictim)
 	})
+	hasHadItsTry := s.hangs().victimOn[preemptor.NominatedNode]
+	if !hasHadItsTry && (preemptor.Priority >= waiting.CriticalPriority || s.hasOnlyHangingNodes(preemptor, now, both)) {
+		return notStuck
+	}
+	return both
+}
+
+// hasOnlyHangingNodes reports whether the cluster of the input has no victims for a pod if it spares all nodes with a stuck victim.
+func (s *Situation) hasOnlyHangingNodes(p *preemption.Pod, now time.Time, sparing func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool) bool {
+	if !slices.Contains(slices.Collect(maps.Values(s.hangs().victimOn)), true) {
+		return false
+	}
+	e := s.Evaluator
+	e.Eligible, e.Contrast = preemption.EligibleIfAll(sparing, s.Config.policy.Eligible(now)), false
+	r, err := e.Preempt(context.Background(), s.Cluster, p)
+	return err == nil && r.Outcome == preemption.OutcomeUnhelpful // the decision itself reports an error
 }
 
 // GivenUpOn returns the pods of a node that the first rule spares.
