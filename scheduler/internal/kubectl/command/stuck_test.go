@@ -16,7 +16,7 @@ func TestAnswersNameTheStuckPodsThatThePluginGivesUp(t *testing.T) {
 	runCases(t, []commandCase{
 		{"simulate", a1 + victim + batch, "", "simulate" + config, 1, beside},
 		{"a deleted pod", a1 + deleted + batch, "", "simulate" + config, 1, "on node a1 the plugin " + room},
-		{"its room is not needed", a1 + c.victim("hangs-1", "a1", 500, 0, time.Hour) + batch, "", "simulate" + config, 0, "Victims of preemption: default/batch-1"},
+		{"its room is not needed", a1 + c.victim("hangs-1", "a1", 500, 0, time.Hour) + batch, "", "simulate" + config, 0, "api-1 +preempts batch-1"},
 		{"another node", a1 + b1 + victim, "", "explain api-1" + config, 0, "clears node b1.*" + room},
 	})
 	runSilentCases(t, []commandCase{
