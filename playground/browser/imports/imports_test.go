@@ -126,11 +126,7 @@ func TestTheImportAgreesWithKube(t *testing.T) {
 }
 
 func describe(p *preemption.Pod) string {
-	priority := p.Priority
-	if p.Owner.Kind == "Node" { // kube keeps a static pod from being a victim
-		priority = 0
-	}
-	return fmt.Sprint(priority, p.Requests[preemption.CPU], p.Requests[preemption.Memory], p.Requests[situation.GPU], " ", p.NodeName, " ",
+	return fmt.Sprint(p.Priority, p.Requests[preemption.CPU], p.Requests[preemption.Memory], p.Requests[situation.GPU], " ", p.NodeName, " ",
 		p.NominatedNode, p.PreemptionPolicy, p.Termination, p.NotReady, p.Unique, p.Start.Unix(), " ", p.Owner.Kind, " ", lastPart(p.Owner.Name))
 }
 
