@@ -38,11 +38,31 @@ func (b *Bounds) Set(items []Item, dims int) {
 		}
 		b.sums[d] = sums
 	}
+	b.findLeast()
+}
 
-	// The least of each, which may be of two items.
+// setToTail computes the bounds of all items of other bounds but the first, without sorting them again.
+func (b *Bounds) setToTail(all *Bounds) {
+	b.items = all.items[1:]
+	b.sums = slices.Grow(b.sums[:0], len(all.sums))[:len(all.sums)]
+	for d, sums := range all.sums {
+		gone, larger := all.items[0].Amounts[d], 0
+		for sums[larger+1]-sums[larger] > gone {
+			larger++
+		}
+		b.sums[d] = append(b.sums[d][:0], sums[:len(sums)-1]...)
+		for m := larger + 1; m < len(sums)-1; m++ {
+			b.sums[d][m] = sums[m+1] - gone
+		}
+	}
+	b.findLeast()
+}
+
+// findLeast finds the least sum and the least count, which may be of two items.
+func (b *Bounds) findLeast() {
 	b.least = Cost{Sum: math.MaxInt64, Count: math.MaxInt64}
-	for i := range items {
-		c := &items[i].Cost
+	for i := range b.items {
+		c := &b.items[i].Cost
 		b.least.Sum, b.least.Count = min(b.least.Sum, c.Sum), min(b.least.Count, c.Count)
 	}
 }
@@ -93,10 +113,10 @@ func (b *Bounds) helps(x *Item, k int, missing []int64) bool {
 // fewest returns how many items it takes at least to make up what is missing, by
 // the sums of the largest amounts, or false if all of them are not enough.
 func (b *Bounds) fewest(missing []int64) (least int, ok bool) {
-	for d, m := range missing {
+	for d, m := range slices.Backward(missing) { // a joint dimension is the last, and mostly takes the most
 		sums := b.sums[d]
-		for least < len(sums) && sums[least] < m {
-			least++
+		if sums[least] < m {
+			least, _ = slices.BinarySearch(sums, m)
 		}
 		if least == len(sums) {
 			return 0, false

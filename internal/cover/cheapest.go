@@ -28,6 +28,7 @@ type Solver struct {
 	starts []int64
 	late   []Item // those that start late enough
 	from   []int  // their indices
+	joint  jointProblem
 }
 
 // Cheapest returns the cheapest set of items that makes up what is missing; all
@@ -43,6 +44,8 @@ type Solver struct {
 // earliest start is the latest is found by bisection over the starts: do the items
 // that start so late suffice for no more?
 func (s *Solver) Cheapest(items []Item, missing []int64, steps int) Set {
+	items, missing = s.joint.of(items, missing)
+
 	// The least sum and count. If the search ended before it found any set all items
 	// are one.
 	best, ok := s.search.run(items, missing, Cost{}, Cost{Sum: math.MaxInt64}, steps)
