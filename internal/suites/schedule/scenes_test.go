@@ -226,6 +226,49 @@ func TestARestartedJobEvictsOnlyForItsGrowth(t *testing.T) {
 	})
 }
 
+// The platform replaces each victim as it ends. A victim that hangs holds the others up only until it is stuck.
+func TestTheReplacementsOfAnEvictedJobStartTogether(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		for _, hangs := range []bool{false, true} {
+			s := prepare(newScene(t, 2))
+			s.gang(preemption.PodGroup{Name: "g"}, 2, 1)
+			s.expect("g0 on n0, g1 on n1")
+			s.add(pod("api", 9, ""))
+			s.expect("stop g0, stop g1")
+			s.must(s.RemovePod("", "api"))
+			replace := func(name string) {
+				p := pod(name+"-new", 1, "")
+				p.Group = "g"
+				s.must(s.RemovePod("", name))
+				s.add(p)
+			}
+			replace("g0")
+			s.after(150 * time.Second).expect("")
+			if hangs {
+				s.after(151 * time.Second).expect("g0-new on n0")
+				continue
+			}
+			replace("g1")
+			s.expect("g0-new on n0, g1-new on n1")
+		}
+	})
+}
+
+// Both jobs are restarted. The first has a place on n0 already, so it leaves n1 to the second.
+func TestAWaitingJobLeavesAnotherItsOldRoom(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		s := prepare(newScene(t, 3, deleted(pod("old-a", 9, "n0"), noon.Add(time.Minute)), pod("old-b", 5, "n1"), pod("batch", 1, "n2")))
+		s.gang(preemption.PodGroup{Name: "a"}, 1, 9)
+		s.expect("")
+		s.must(s.UpdatePod(deleted(pod("old-b", 5, "n1"), noon.Add(30*time.Second))))
+		s.add(pod("b", 5, ""))
+		s.after(5 * time.Second).expect("")
+		if nominees := s.NominatedTo("n0"); len(nominees) != 1 || nominees[0].Name != "a0" {
+			t.Errorf("the nominees of n0 are %v", nominees)
+		}
+	})
+}
+
 func TestAGangStartsWholeInOneDomain(t *testing.T) {
 	s := newScene(t, 4, pod("db", 9, "n0"))
 	s.gang(preemption.PodGroup{Name: "large", Within: "rack"}, 3, 5)
