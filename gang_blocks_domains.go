@@ -24,10 +24,13 @@ func tryBlocksFromEachDomain(in attemptInput) (finding, error) {
 
 	var best *gangPlan
 	for _, nodes := range (&gangShape{together: []*domains{first.topologyDomains}}).split(in.domains) {
-		if in.steps.usedUp() || in.ctx.Err() != nil {
+		if in.steps.usedUp() {
 			break
 		}
 		p, err := s.placeFrom(domain{indices: nodes}, blocks)
+		if best != nil && in.endsEarly(err) {
+			break
+		}
 		if err != nil {
 			return finding{}, err
 		}
