@@ -431,6 +431,9 @@ func TestAStartThatIsTakenBackKeepsItsRoom(t *testing.T) {
 	s.expect("api on n0", func(d *preemption.Decision) {
 		for _, p := range d.Start {
 			s.must(d.Undo(p))
+			if stored := s.Pod("", p.Name); stored.NominatedNode != "n0" {
+				t.Errorf("the pod to store is nominated to %q, so a restart loses its room", stored.NominatedNode)
+			}
 			if err := d.Undo(p); !errors.Is(err, preemption.ErrStale) {
 				t.Errorf("a second Undo returns %v", err)
 			}
