@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 )
 
 // A Plan says which pods move where, so that a job can start. Nothing has been done yet.
@@ -26,7 +27,7 @@ type Plan struct {
 type Move struct {
 	Pod *preemption.Pod
 	To  *preemption.Node
-	// StandIn is a pending copy of the pod under another name. [Plan.Commit] nominates it, so that it holds
+	// StandIn is a pending copy of the pod whose name ends in "~moved". [Plan.Commit] nominates it, so that it holds
 	// the room and the quota until the replacement exists. Then call [Move.Replace].
 	StandIn *preemption.Pod
 }
@@ -74,15 +75,12 @@ func (d *draft) plan() *Plan {
 	return plan
 }
 
-// standInSuffix cannot be part of the name of a Kubernetes pod.
-const standInSuffix = "~moved"
-
 func (d *draft) standIn(p *preemption.Pod) *preemption.Pod {
 	standIn := restarted(p, "")
 	for d.cluster.Pod(standIn.Namespace, standIn.Name) != nil { // an earlier stand-in may still have the name
-		standIn.Name += standInSuffix
+		standIn.Name += waiting.StandInSuffix
 		if standIn.UID != "" {
-			standIn.UID += standInSuffix
+			standIn.UID += waiting.StandInSuffix
 		}
 	}
 	return standIn

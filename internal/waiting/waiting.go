@@ -11,6 +11,10 @@ const CleanUp = 10 * time.Second
 // StuckAfter is how long a pod may outlast its grace period before it counts as stuck.
 const StuckAfter = 2 * time.Minute
 
+// StandInSuffix ends the name of a pending pod that only holds the room for a moved pod's replacement. It cannot be part of the
+// name of a Kubernetes pod.
+const StandInSuffix = "~moved"
+
 // A Claim names a PersistentVolumeClaim.
 type Claim struct{ Namespace, Name string }
 

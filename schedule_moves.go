@@ -1,0 +1,31 @@
+package preemption
+
+import (
+	"strings"
+
+	"example.com/preemption/internal/waiting"
+)
+
+// This file keeps [Cluster.Schedule] from spoiling a plan of the package relocate.
+
+// isStandIn reports whether a pending pod only holds the room for a moved pod's replacement. The caller's platform does not know it.
+func (p *Pod) isStandIn() bool { return strings.HasSuffix(p.Name, waiting.StandInSuffix) }
+
+// groupsBeingMoved returns the atomic groups that still lack a replacement, or whose moved pods are still stopping.
+func (s *scheduling) groupsBeingMoved(standIns []*Pod) map[groupKey]bool {
+	c, moving := s.cluster, make(map[groupKey]bool)
+	for _, p := range standIns {
+		moving[c.belongingOf(p).unit] = true
+	}
+	for id := range c.awaited {
+		if s.isStillEvicted(id) {
+			moving[c.belongingOf(c.pods.at(id).pod).unit] = true
+		}
+	}
+	return moving
+}
+
+// waitsForItsMove reports whether a gang is only the first replacements of a moved job. They keep their planned nodes.
+func (s *scheduling) waitsForItsMove(a *applicant) bool {
+	return s.moving[a.unit] && (a.gang.MinCount == 0 || a.gang.MinCount > len(a.pods))
+}
