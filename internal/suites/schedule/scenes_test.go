@@ -55,7 +55,7 @@ func (s *scene) gang(g preemption.PodGroup, size int, priority int32) {
 	s.must(s.SetPodGroup(&g))
 	for i := range size {
 		p := pod(fmt.Sprint(g.Name, i), priority, "")
-		p.Group = g.Name
+		p.Namespace, p.Group = g.Namespace, g.Name
 		s.add(p)
 	}
 }

@@ -1,0 +1,86 @@
+package schedule_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"example.com/preemption"
+)
+
+var web = map[string]string{"app": "web"}
+
+func webPDB(namespace string, allowed int32, disrupted ...string) *preemption.PodDisruptionBudget {
+	return &preemption.PodDisruptionBudget{
+		Namespace: namespace, Name: "web", Selector: &preemption.Selector{MatchLabels: web}, Allowed: allowed, Disrupted: disrupted,
+	}
+}
+
+func webPod(namespace, node string) *preemption.Pod {
+	p := pod("web", 1, node)
+	p.Namespace, p.UID, p.Labels = namespace, node, web
+	return p
+}
+
+// The pod web is evicted, its PDB may change, and then the eviction is taken back.
+func TestUndoGivesAPDBBackOnlyWhatTheDecisionTook(t *testing.T) {
+	for name, tt := range map[string]struct {
+		before, between, want *preemption.PodDisruptionBudget
+	}{
+		"another pod is being drained":      {before: webPDB("", 1, "other"), want: webPDB("", 1, "other")},
+		"a drain has charged it for web":    {before: webPDB("", 1, "web"), want: webPDB("", 1, "web")},
+		"a new status does not mention web": {before: webPDB("", 1), between: webPDB("", 1), want: webPDB("", 1)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, 1, webPod("", "n0"), pod("api", 9, ""))
+			s.must(s.SetBudget(tt.before))
+			s.expect("stop web", func(d *preemption.Decision) {
+				if tt.between != nil {
+					s.must(s.SetBudget(tt.between))
+				}
+				s.must(d.Undo(d.Stop[0]))
+			})
+			if got := s.DisruptionBudgets()[0]; got.Allowed != tt.want.Allowed || !slices.Equal(got.Disrupted, tt.want.Disrupted) {
+				t.Errorf("it allows %d and lists %q, want %d and %q", got.Allowed, got.Disrupted, tt.want.Allowed, tt.want.Disrupted)
+			}
+		})
+	}
+}
+
+func TestUndoDoesNotBringBackADeletedPDB(t *testing.T) {
+	s := newScene(t, 1, webPod("", "n0"), pod("api", 9, ""))
+	s.must(s.SetBudget(webPDB("", 1)))
+	s.expect("stop web", func(d *preemption.Decision) {
+		s.must(s.RemoveBudget("", "web"))
+		s.must(d.Undo(d.Stop[0]))
+	})
+	if pdbs := s.DisruptionBudgets(); len(pdbs) > 0 {
+		t.Errorf("the cluster has %v", pdbs)
+	}
+}
+
+func TestUndoRefundsOnlyThePDBsOfThePodsNamespace(t *testing.T) {
+	s := newScene(t, 2, webPod("ads", "n0"), webPod("shop", "n1"))
+	s.must(errors.Join(s.SetBudget(webPDB("ads", 1)), s.SetBudget(webPDB("shop", 1))))
+	s.gang(preemption.PodGroup{Name: "g"}, 2, 9)
+	s.expect("stop web, stop web", func(d *preemption.Decision) {
+		s.must(d.Undo(d.Stop[0]))
+		for _, pdb := range s.DisruptionBudgets() {
+			if isRefunded := pdb.Allowed == 1; isRefunded != (pdb.Namespace == d.Stop[0].Namespace) {
+				t.Errorf("after Undo of %s, the PDB of %s allows %d", d.Stop[0], pdb.Namespace, pdb.Allowed)
+			}
+		}
+	})
+}
+
+func TestUndoOfAVictimThatRunsAgainOrIsGoneIsStale(t *testing.T) {
+	s := newScene(t, 1, pod("batch", 1, "n0"), pod("api", 9, ""))
+	s.expect("stop batch", func(d *preemption.Decision) {
+		s.must(d.Undo(d.Stop[0]))
+		again := d.Undo(d.Stop[0])
+		s.must(s.RemovePod("", "batch"))
+		if gone := d.Undo(d.Stop[0]); !errors.Is(again, preemption.ErrStale) || !errors.Is(gone, preemption.ErrStale) {
+			t.Errorf("the errors are %v and %v", again, gone)
+		}
+	})
+}
