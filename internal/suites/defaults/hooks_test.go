@@ -137,3 +137,35 @@ func TestAnUnrelatedPDBDoesNotOverruleCompare(t *testing.T) {
 		})
 	}
 }
+
+// The reprieve would evict the two small pods. One large pod of their priority is the better choice.
+func TestWhichSettingsKeepTheBestVictimsAndTheirProof(t *testing.T) {
+	tied := preemption.Order{Name: "tied", Compare: func(_, _ *preemption.Candidate) int { return 0 }}
+	accepting := func(code preemption.Code) func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+		return func(*preemption.Pod, *preemption.Node, []*preemption.Victim) preemption.Status {
+			return preemption.Status{Code: code}
+		}
+	}
+	for name, tt := range map[string]struct {
+		preemption.Evaluator
+		victims []string
+		exact   bool
+	}{
+		"the built-in filters":          {preemption.Evaluator{Filters: preemption.DefaultFilters()}, list("large"), true},
+		"an Accept that takes any":      {preemption.Evaluator{Accept: accepting(preemption.Status{}.Code)}, list("large"), false},
+		"an Accept that refuses both":   {preemption.Evaluator{Accept: accepting(preemption.Unschedulable)}, nil, false},
+		"an order after the pods' sum":  {preemption.Evaluator{Orders: list(preemption.LowestPrioritySum, tied)}, list("large"), false},
+		"an order after their number":   {preemption.Evaluator{Orders: list(preemption.FewestPods, tied)}, list("large"), false},
+		"an order before both of these": {preemption.Evaluator{Orders: list(tied, preemption.FewestPods)}, list("small-1", "small-2"), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			job := owned("Job", "batch")
+			c := build(t, full(pod("large", "a", 0, 2, 60, job), pod("small-1", "a", 0, 1, 9, job), pod("small-2", "a", 0, 1, 9, job)))
+			r, err := tt.Preempt(t.Context(), c, pod("urgent", "", 1000, 2, 0))
+			check(t, err)
+			if want(t, r.Delete, tt.victims...); len(r.Delete) > 0 && r.Exact != tt.exact {
+				t.Errorf("Exact is %t", r.Exact)
+			}
+		})
+	}
+}

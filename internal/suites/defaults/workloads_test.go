@@ -161,3 +161,45 @@ func TestAPodEvictsNoMemberOfItsPlainGroup(t *testing.T) {
 	state.PodGroups = list(&preemption.PodGroup{Namespace: "ns", Name: "job"})
 	want(t, decide(t, build(t, state), pod("urgent", "", 1000, 2, 0, in("job"))).Delete, "api")
 }
+
+// Only a ReplicaSet's name ends in its template's hash. These two are different services, and each has one pod.
+func TestOtherOwnersWithATemplateHashStayApart(t *testing.T) {
+	single := func(name, node, hash string, minutes int) *preemption.Pod {
+		p := pod(name, node, 0, 1, minutes, owned("CloneSet", "db-"+hash))
+		p.Labels = labels{"pod-template-hash": hash}
+		return p
+	}
+	c := build(t, full(single("east", "a", "1", 1), single("west", "b", "2", 2), pod("web-1", "c", 0, 1, 50, of("web")), pod("web-2", "d", 0, 1, 60, of("web"))))
+	want(t, decide(t, c, pod("urgent", "", 1000, 1, 0)).Delete, "web-1")
+}
+
+func TestTheReasonForSparingADriverNamesItsOwnPods(t *testing.T) {
+	c := build(t, full(
+		pod("driver", "a", 0, 1, 1, owned("Job", "etl")), pod("executor", "b", 2000, 1, 1, owned("Pod", "driver")),
+		pod("web-1", "c", 0, 1, 50, of("web")), pod("web-2", "d", 0, 1, 60, of("web")),
+	))
+	r, err := new(preemption.Evaluator).Examine(t.Context(), c, pod("urgent", "", 1000, 1, 0))
+	check(t, err)
+	if want(t, r.Delete, "web-1"); r.DecidedBy != "sparing pod ns/driver, whose own pods would end with it" {
+		t.Errorf("it is decided by %q", r.DecidedBy)
+	}
+}
+
+// The nodes are equally empty, and only a service gains from having its pods apart.
+func TestOnlyAReplicaThatFitsAvoidsItsSiblings(t *testing.T) {
+	for name, tt := range map[string]struct {
+		owner           func(*preemption.Pod)
+		asKubeScheduler bool
+		node            string
+	}{
+		"a replica":                 {of("web"), false, "b"},
+		"a Job's pod":               {owned("Job", "batch"), false, "a"},
+		"by kube-scheduler's rules": {of("web"), true, "a"},
+	} {
+		s := preemption.ClusterState{Nodes: list(node("a", 4, ""), node("b", 4, "")), AsKubeScheduler: tt.asKubeScheduler}
+		s.Pods = list(pod("sibling", "a", 0, 1, 9, tt.owner), pod("other", "b", 0, 1, 9))
+		if r := decide(t, build(t, s), pod("new", "", 0, 1, 0, tt.owner)); r.Node.Name != tt.node {
+			t.Errorf("%s: it goes to %s, want %s", name, r.Node.Name, tt.node)
+		}
+	}
+}

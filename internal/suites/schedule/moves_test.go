@@ -88,3 +88,12 @@ func TestNoDecisionNamesAStandIn(t *testing.T) {
 		}
 	})
 }
+
+// One worker of an elastic job is moved, and its replacement has not come yet.
+func TestAnElasticJobGrowsWhileOneOfItsPodsIsMoved(t *testing.T) {
+	s, standIn := newScene(t, 3), pod("w9~moved", 5, "")
+	standIn.Group, standIn.NominatedNode = "w", "n0"
+	s.gang(preemption.PodGroup{Name: "w", MinCount: 1}, 1, 5)
+	s.add(standIn)
+	s.expect("w0 on n1")
+}

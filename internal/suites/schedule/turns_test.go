@@ -173,3 +173,49 @@ func (failingFilter) Name() string { return "Inventory" }
 func (failingFilter) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
 	return nil, errFilter
 }
+
+// An update that leaves the arrival out keeps it only for the same pod in the same wait.
+func TestWhichUpdatesKeepTheArrival(t *testing.T) {
+	later := noon.Add(time.Minute)
+	for name, tt := range map[string]struct {
+		hasStarted bool
+		change     func(*preemption.Pod)
+		want       time.Time
+	}{
+		"the same pod":           {false, func(*preemption.Pod) {}, noon},
+		"it states its arrival":  {false, func(p *preemption.Pod) { p.Arrived = later }, later},
+		"a new pod of that name": {false, func(p *preemption.Pod) { p.UID = "new" }, time.Time{}},
+		"it is queued again":     {true, func(*preemption.Pod) {}, time.Time{}},
+	} {
+		s, updated := newScene(t, 1, pod("p", 1, "")), pod("p", 1, "")
+		if tt.hasStarted {
+			s.expect("p on n0")
+		} else {
+			s.add(pod("db", 9, "n0"))
+			s.expect("")
+		}
+		tt.change(updated)
+		s.must(s.UpdatePod(updated))
+		if got := s.Pod("", "p").Arrived; !got.Equal(tt.want) {
+			t.Errorf("%s: it has arrived at %v, want %v", name, got, tt.want)
+		}
+	}
+}
+
+func TestAPDBThatIsRemovedInsideTheLoopProtectsNobody(t *testing.T) {
+	s := newScene(t, 1, webPod("", "n0"), pod("a", 9, ""), pod("b", 9, ""))
+	s.must(s.SetBudget(webPDB("", 0)))
+	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Budgets = preemption.BudgetsRespected }
+	s.expect("stop web", inTurnOf("a", func() { s.must(s.RemoveBudget("", "web")) }))
+}
+
+// A gang's members are pending in both its groups, and an evicted pod of the second is still stopping.
+func TestAGangOfSeveralGroupsWaitsForTheEvictedPodsOfEach(t *testing.T) {
+	old := pod("old", 5, "n0")
+	old.Group, old.Termination, old.TerminatesAt = "worker", preemption.TerminatingByPreemption, noon
+	s := newScene(t, 3, old)
+	s.must(s.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "job", DisruptionMode: preemption.DisruptAll}))
+	s.gang(preemption.PodGroup{Name: "head", Parent: "job"}, 1, 5)
+	s.gang(preemption.PodGroup{Name: "worker", Parent: "job"}, 1, 5)
+	s.expect("")
+}
