@@ -203,13 +203,7 @@ func TestAnswersOfFewSteps(t *testing.T) {
 			return
 		}
 		early++
-		alone, w := *p, len(p.Missing)
-		alone.Units, alone.Amounts = nil, nil
-		for _, i := range got.Chosen {
-			alone.Units = append(alone.Units, p.Units[i])
-			alone.Amounts = append(alone.Amounts, p.Amounts[i*w:i*w+w]...)
-		}
-		want, cost, found := brute(&alone, func(uint) bool { return true })
+		want, cost, found := brute(only(p, got.Chosen), func(uint) bool { return true })
 		if !found || len(want) != len(got.Chosen) || got.Score != cost {
 			t.Fatalf("%+v\ngot %+v, of which %v do, at %+v", p, got, want, cost)
 		}
@@ -217,6 +211,63 @@ func TestAnswersOfFewSteps(t *testing.T) {
 	if early == 0 {
 		t.Error("no search ran out of steps")
 	}
+}
+
+// A search without any steps answers with the set of kube-scheduler's reprieve, or with a better one.
+func TestNoStepsAreAsGoodAsTheReprieve(t *testing.T) {
+	problems := rapid.Custom(drawProblem)
+	for seed := range 1000 {
+		p := problems.Example(seed)
+		p.Steps = 0
+		victims := reprieve(p)
+		_, cost, found := brute(only(p, victims), func(uint) bool { return true })
+		if !found {
+			continue
+		}
+		p.OrEqual = true
+		for _, p.Within = range []*score.Score{nil, &cost} {
+			got, err := new(Solver).Solve(p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if c := Compare(p.Order, &got.Score, &cost); !got.Found || c > 0 || c == 0 && !slices.Equal(got.Chosen, victims) {
+				t.Fatalf("%+v\ngot %+v, but the reprieve evicts %v at %+v", p, got, victims, cost)
+			}
+		}
+	}
+}
+
+// reprieve removes all units, and puts back each that still fits, the most important first. It returns the others.
+func reprieve(p *Problem) (victims []int) {
+	missing := slices.Clone(p.Missing)
+	for i := range p.Units {
+		for d, a := range p.amounts(i) {
+			missing[d] -= a
+		}
+	}
+	for i, u := range p.Units {
+		with, fits := slices.Clone(missing), !u.Must
+		for d, a := range p.amounts(i) {
+			with[d] += a
+			fits = fits && with[d] <= 0
+		}
+		if fits {
+			missing = with
+		} else {
+			victims = append(victims, i)
+		}
+	}
+	return victims
+}
+
+// only returns the problem without the other units.
+func only(p *Problem, units []int) *Problem {
+	alone := *p
+	alone.Units, alone.Amounts = nil, nil
+	for _, i := range units {
+		alone.Units, alone.Amounts = append(alone.Units, p.Units[i]), append(alone.Amounts, p.amounts(i)...)
+	}
+	return &alone
 }
 
 // Among very many units bounds are rougher, and still bounds: those that free nothing,
