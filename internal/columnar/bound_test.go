@@ -176,3 +176,22 @@ func (x *search) clearFully(node int) (found score.Score, ok bool) {
 	}
 	return x.score(&x.rows[node], violations), true
 }
+
+// Where all starts are equal, only the nodes before the best can beat it. That holds for pods that have not started too.
+func TestOfEqualStartsTheEarlierNodesWin(t *testing.T) {
+	for _, start := range []int64{7, score.Never} {
+		var starts lanes
+		for lane := range starts {
+			starts[lane] = start
+		}
+		for bestNode := range 3 * blockSize {
+			x := search{bestNode: bestNode}
+			for node := range 3 * blockSize {
+				wins := x.winning(1<<(node%blockSize), &starts, start, node/blockSize) != 0
+				if node != bestNode && wins != (node < bestNode) {
+					t.Fatalf("at the start %d, whether node %d beats node %d is %t", start, node, bestNode, wins)
+				}
+			}
+		}
+	}
+}

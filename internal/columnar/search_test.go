@@ -4,6 +4,9 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/score"
 )
 
 // The tables have several blocks, and a PDB that is spent and refilled between queries, so some rows are stale.
@@ -55,4 +58,37 @@ func enoughWithout(tab *Table, node int, below int32, demands []Demand) bool {
 		}
 	}
 	return true
+}
+
+// The only victim has the priority 5.
+func TestCeiling(t *testing.T) {
+	tab := New(2, false, byPriority)
+	tab.AddNode([]int64{9, 10})
+	tab.Add(0, Resident{Priority: 5, Cover: none, Seats: 1, Start: 1}, []int64{10})
+	victimOf := func(priority int32) score.Score {
+		cost := score.None
+		cost.AddPod(priority, 1)
+		return cost
+	}
+	for name, test := range map[string]struct {
+		ceiling   int32
+		order     []best.Criterion
+		reordered bool
+		want      int
+	}{
+		"a cheaper victim is found":              {ceiling: 6},
+		"an equal victim is found":               {ceiling: 5},
+		"a dearer victim is of no use":           {ceiling: 4, want: none},
+		"another order of criteria ignores it":   {ceiling: 4, order: []best.Criterion{best.Sum}},
+		"another order of the victims does, too": {ceiling: 4, reordered: true},
+	} {
+		ceiling := victimOf(test.ceiling)
+		q := &Query{
+			Priority: 9, Demands: []Demand{{1, 10}, {Seat, 1}}, Ceiling: &ceiling, Policy: Policy{Order: test.order}, Reordered: test.reordered,
+			Verify: VerifyAll, Decide: func(int, *Proposal) (score.Score, bool) { return victimOf(5), true },
+		}
+		if node, found := tab.Search(q, &Scratch{}); node != test.want {
+			t.Errorf("%s: Search = %d, %+v, want node %d", name, node, found, test.want)
+		}
+	}
 }
