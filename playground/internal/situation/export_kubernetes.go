@@ -79,9 +79,14 @@ func (s *Situation) Objects() (string, error) {
 }
 
 func (s *Situation) budgetStatus(b *Budget) status {
-	healthy, selector := int32(0), b.budget().Selector
+	var expected, healthy int32
+	selector := b.budget().Selector
 	for _, p := range s.Pods {
-		if !p.Terminating && !p.Deleted && selector.Matches(p.Labels) {
+		if p.Terminating || p.Deleted || !selector.Matches(p.Labels) {
+			continue
+		}
+		expected++
+		if !p.NotReady {
 			healthy++
 		}
 	}
@@ -90,7 +95,7 @@ func (s *Situation) budgetStatus(b *Budget) status {
 	for _, name := range b.Disrupted {
 		disrupted[name] = epoch.Format(time.RFC3339)
 	}
-	return status{DisruptedPods: disrupted, DisruptionsAllowed: &b.Allowed, CurrentHealthy: &healthy, DesiredHealthy: &desired, ExpectedPods: &healthy}
+	return status{DisruptedPods: disrupted, DisruptionsAllowed: &b.Allowed, CurrentHealthy: &healthy, DesiredHealthy: &desired, ExpectedPods: &expected}
 }
 
 // intOrPercent returns a limit of a PDB. Kubernetes takes a string there only as a percentage.

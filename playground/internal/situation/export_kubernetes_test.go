@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,5 +52,46 @@ func TestAPIServerAcceptsTheObjects(t *testing.T) {
 			plane.Kubectl(t, text, "apply", "-f", "-")
 			plane.Kubectl(t, text, "delete", "--force", "--wait=false", "-f", "-")
 		})
+	}
+}
+
+// Before 1.36 a pod has no field for its group.
+func TestGroupsAndDisruptedPodsComeBack(t *testing.T) {
+	for release, hasField := range map[string]bool{"1.35": false, "1.36": true} {
+		s := awkward()
+		s.Release = release
+		text, err := s.Objects()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(text, "schedulingGroup") != hasField {
+			t.Errorf("for %s, schedulingGroup is written: %t", release, !hasField)
+		}
+		got, err := Import([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if group, disrupted := got.Pods[0].Group, got.Budgets[0].Disrupted; group != "train" || !slices.Equal(disrupted, []string{"negative"}) {
+			t.Errorf("for %s, the group is %q and the disrupted pods are %q", release, group, disrupted)
+		}
+	}
+}
+
+// Kubernetes counts a pod as healthy if it is ready and is not being deleted.
+func TestTheStatusOfAnExportedPDB(t *testing.T) {
+	web := map[string]string{"app": "web"}
+	s := Situation{Pods: []Pod{
+		{Labels: web}, {Labels: web}, {Labels: web},
+		{Labels: web, NotReady: true}, {Labels: web, Terminating: true}, {Labels: web, Deleted: true}, {Name: "other"},
+	}}
+	got := s.budgetStatus(&Budget{Labels: web, Allowed: 1})
+	if *got.CurrentHealthy != 3 || *got.DesiredHealthy != 2 || *got.ExpectedPods != 4 {
+		t.Errorf("%d of %d pods are healthy and %d desired, want 3 of 4 and 2", *got.CurrentHealthy, *got.ExpectedPods, *got.DesiredHealthy)
+	}
+}
+
+func TestAPlainPendingPodIsExportedWithoutExtras(t *testing.T) {
+	if o := (&Pod{Name: "web"}).kubernetes(); o.Status.Conditions != nil || o.Metadata.Annotations != nil {
+		t.Errorf("it has the conditions %v and the annotations %v", o.Status.Conditions, o.Metadata.Annotations)
 	}
 }
