@@ -73,3 +73,52 @@ func TestImportedStartIsADate(t *testing.T) {
 		t.Errorf("the start is %q", got)
 	}
 }
+
+func TestImportReadsEveryFormOfAFile(t *testing.T) {
+	node, pod := nodeWith("a", ""), podWith("web", "a", "", "")
+	for name, text := range map[string]string{
+		"objects one after another":          node + "\n" + pod,
+		"a byte order mark":                  "\ufeff" + string(listOf(node, pod)),
+		"a list whose items state no kind":   `{"kind": "NodeList", "items": [{"metadata": {"name": "a"}}]}` + pod,
+		"a Service has a different selector": node + pod + objectWith("Service", "web", "", `"selector": {"matchLabels": "web"}`, ""),
+	} {
+		if s, err := Import([]byte(text)); err != nil || len(s.Nodes) != 1 || len(s.Pods) != 1 {
+			t.Errorf("%s: got %+v and %v, want a node and a pod", name, s, err)
+		}
+	}
+}
+
+func TestOnlyATrueConditionMakesAPodReady(t *testing.T) {
+	for status, notReady := range map[string]bool{"True": false, "False": true, "Unknown": true} {
+		conditions := `"conditions": [{"type": "Initialized", "status": "True"}, {"type": "Ready", "status": "` + status + `"}]`
+		s := mustImport(t, nodeWith("a", ""), objectWith("Pod", "web", "", `"nodeName": "a"`, conditions))
+		if s.Pods[0].NotReady != notReady {
+			t.Errorf("with the status %s, NotReady is %t", status, s.Pods[0].NotReady)
+		}
+	}
+}
+
+func TestWhichImportedPodsAreUnique(t *testing.T) {
+	const doNotDisrupt = "karpenter.sh/do-not-disrupt"
+	for _, tt := range []struct {
+		controller, annotation, value string
+		want                          bool
+	}{
+		{controller: "ReplicaSet"},
+		{controller: "Job"},
+		{controller: "StatefulSet", want: true},
+		{"StatefulSet", safeToEvict, "true", false},
+		{"ReplicaSet", safeToEvict, "false", true},
+		{"Job", safeToEvict, "on-completion", true},
+		{"ReplicaSet", doNotDisrupt, "true", true},
+		{"ReplicaSet", doNotDisrupt, "30m", true},
+		{"ReplicaSet", doNotDisrupt, "false", false},
+	} {
+		metadata := fmt.Sprintf(`, "annotations": {%q: %q},
+			"ownerReferences": [{"kind": "Backup", "name": "daily"}, {"kind": %q, "name": "web", "controller": true}]`, tt.annotation, tt.value, tt.controller)
+		s := mustImport(t, nodeWith("a", ""), objectWith("Pod", "web", metadata, `"nodeName": "a"`, ""))
+		if p := s.Pods[0]; p.Unique != tt.want || p.Owner != tt.controller+"/web" {
+			t.Errorf("%+v: Unique is %t, and the owner %s", tt, p.Unique, p.Owner)
+		}
+	}
+}

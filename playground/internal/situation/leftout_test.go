@@ -46,3 +46,57 @@ func TestImportTellsOfAResizeOnly(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesOfAnImport(t *testing.T) {
+	const mayDiffer = " left out, so the decision may differ from the cluster's"
+	tainted := func(effect string) string {
+		return objectWith("Node", "b", "", `"taints": [{"effect": "`+effect+`"}]`, "")
+	}
+	low := func(status string) string { return objectWith("Pod", "low", "", `"priority": 1`, status) }
+	high := func(status string) string { return objectWith("Pod", "high", "", `"priority": 2`, status) }
+	resized := func(spec, status string) string { return objectWith("Pod", "p", "", spec, status) }
+	const (
+		nominated     = `"nominatedNodeName": "a"`
+		ownRequests   = `"resources": {` + oneCPU + `}`
+		twoContainers = `"containers": [{"name": "c", ` + ownRequests + `}, {"name": "d"}]`
+	)
+	for name, tt := range map[string]struct {
+		items []string
+		want  string
+	}{
+		"a taint":                       {[]string{tainted("NoSchedule")}, "taints are" + mayDiffer},
+		"a soft taint":                  {[]string{tainted("PreferNoSchedule")}, ""},
+		"the usual resources of a node": {[]string{nodeWith("b", `"ephemeral-storage": "9Gi", "hugepages-2Mi": "2Mi", "amd.com/gpu": "0"`)}, ""},
+		"each note stands once, in order": {
+			[]string{nodeWith("b", `"b.io/fpga": 1`), nodeWith("c", `"a.io/fpga": 1, "b.io/fpga": 1`)},
+			"resource a.io/fpga is left out; resource b.io/fpga is left out",
+		},
+		"a pod asks for storage":                     {[]string{podWith("p", "", `"requests": {"ephemeral-storage": "1Gi"}`, "")}, "resource ephemeral-storage is left out"},
+		"a node without seats":                       {[]string{nodeWith("b", `"pods": "0"`)}, "node b takes no pod, but the page lets it take 110"},
+		"another ConfigMap":                          {[]string{objectWith("ConfigMap", "other", "", "", "")}, "ConfigMap objects are left out"},
+		"another kind with the name of the settings": {[]string{objectWith("Secret", settingsName, "", "", "")}, "Secret objects are left out"},
+		"a deleted pending pod": {
+			[]string{objectWith("Pod", "p", `, "deletionTimestamp": "2026-03-01T10:00:00Z"`, "", "")},
+			"the pending pod p is left out, because it is being deleted",
+		},
+		"a PDB with expressions": {
+			[]string{objectWith("PodDisruptionBudget", "web", "", `"selector": {"matchExpressions": [{"key": "app", "operator": "Exists"}]}`, "")},
+			"budget web is left out: the page knows selectors of labels alone",
+		},
+		"another pod is nominated":                 {[]string{low(nominated), high("")}, "the nominations of the other pending pods are" + mayDiffer},
+		"the decided pod is nominated":             {[]string{low(""), high(nominated)}, ""},
+		"a gang's member is nominated":             {[]string{low(nominated), high(""), settingsWith(`{"release": "1.37", "gang": {"name": "job"}}`)}, ""},
+		"a whole pod is resized":                   {[]string{resized(ownRequests, `"allocatedResources": {"cpu": "2"}`)}, "the resize of pod p is" + mayDiffer},
+		"a whole pod has its requests":             {[]string{resized(ownRequests, `"allocatedResources": {"cpu": "1"}`)}, ""},
+		"the status has the sum of the containers": {[]string{resized(twoContainers, `"allocatedResources": {"cpu": "1"}`)}, ""},
+		"containers of different sizes":            {[]string{resized(twoContainers, `"containerStatuses": [{"name": "c", `+ownRequests+`}]`)}, ""},
+		"the first of two containers is resized": {
+			[]string{resized(twoContainers, `"containerStatuses": [{"name": "c", "allocatedResources": {"cpu": "2"}}, {"name": "d"}]`)},
+			"the resize of pod p is" + mayDiffer,
+		},
+	} {
+		if got := strings.Join(mustImport(t, append(tt.items, nodeWith("a", ""))...).Notes, "; "); got != tt.want {
+			t.Errorf("%s: the notes are %q, want %q", name, got, tt.want)
+		}
+	}
+}
