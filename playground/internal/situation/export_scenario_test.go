@@ -82,3 +82,34 @@ func checkScenario(t rapid.TB, text, outcome string, victims []string) {
 		t.Errorf("the page says %s %v, and the scenario:\n%s", outcome, victims, file.Format(outputs))
 	}
 }
+
+// ailing has a pod in each state that few decisions depend on.
+func ailing() Situation {
+	return Situation{
+		Release: "1.37", Nodes: []Node{{Name: "a", Memory: 512}},
+		Pods: []Pod{
+			{Name: "plain", Node: "a"}, {Name: "old", Node: "a", Deleted: true},
+			{Name: "sick", Node: "a", NotReady: true}, {Name: "db", Node: "a", Unique: true},
+		},
+		Budgets: []Budget{{Name: "charged", Allowed: 1, Disrupted: []string{"old", "sick"}}, {Name: "fresh"}},
+		Pending: []Pod{{Name: "web"}},
+	}
+}
+
+func TestScenarioKeepsTheStatesOfPods(t *testing.T) {
+	s := ailing()
+	const want = `cluster
+node a memory=512Mi
+pod plain on=a prio=0
+pod old on=a prio=0 terminating=other
+pod sick on=a prio=0 not-ready
+pod db on=a prio=0 unique
+pdb charged allowed=1 selector=empty disrupted=old,sick
+pdb fresh allowed=0 selector=empty
+----
+`
+	if got := s.Scenario(); !strings.HasPrefix(got, want) {
+		t.Errorf("the scenario is\n%s\nwant it to begin with\n%s", got, want)
+	}
+	checkExport(t, &s)
+}

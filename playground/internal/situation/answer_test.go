@@ -1,0 +1,72 @@
+package situation
+
+import (
+	"strings"
+	"testing"
+)
+
+// pair is a gang of two on a node of 2 CPUs, where a lower pod runs.
+func pair(release string, usedCPU int64) Situation {
+	return Situation{
+		Release: release, Gang: &Gang{Name: "job", Priority: 9},
+		Nodes:   []Node{{Name: "a", CPU: 2000}},
+		Pods:    []Pod{{Name: "low", Node: "a", CPU: usedCPU}},
+		Pending: []Pod{{Name: "job-1", Priority: 9, CPU: 1000, Group: "job"}, {Name: "job-2", Priority: 9, CPU: 1000, Group: "job"}},
+	}
+}
+
+func TestTheLastStepTellsTheDecision(t *testing.T) {
+	for _, tt := range []struct {
+		situation     Situation
+		outcome, text string
+	}{
+		{pair("1.37", 0), "fits", "2 of 2 members fit on a; nothing has to go."},
+		{pair("1.37", 1000), "preempt", "2 of 2 members get a; 1 pod has to go: low."},
+		{pair("1.36", 1000), "ineligible", "The gang gets no place: kube-scheduler preempts for gangs only from 1.37 on."},
+		{chain(), "preempt", "high gets node-1; 1 pod has to go: mid."},
+		{budgetRace(), "preempt", "second gets node-3; 1 pod has to go: other-3. Of 3 nodes that can be cleared it was chosen for fewest budget violations."},
+	} {
+		d, err := tt.situation.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		step, err := d.Step(d.Steps() - 1)
+		if err != nil || d.Outcome != tt.outcome || step.Text != tt.text {
+			t.Errorf("got %s, %+v and %v, want %s: %s", d.Outcome, step, err, tt.outcome, tt.text)
+		}
+	}
+}
+
+func TestWhichPDBsCoverNoPod(t *testing.T) {
+	const ignored, invalid = "ignores an empty selector", "allows no such label"
+	for name, tt := range map[string]struct {
+		release, rules, policy string
+		labels                 map[string]string
+		why                    string
+	}{
+		"a label":                          {release: "1.37", labels: map[string]string{"app": "web"}},
+		"a label with a space":             {release: "1.37", labels: map[string]string{"app": "my web"}, why: invalid},
+		"no label before 1.38":             {release: "1.37", why: ignored},
+		"no label in 1.38":                 {release: "1.38"},
+		"no label, but PDBs are respected": {release: "1.37", policy: "respected"},
+		"no label, by the library's rules": {release: "1.37", rules: Library},
+	} {
+		s := greedy()
+		s.Release, s.Rules, s.Budget, s.Budgets = tt.release, tt.rules, tt.policy, []Budget{{Name: "web", Labels: tt.labels}}
+		d, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		if got := d.IdleBudgets["web"]; (got == "") != (tt.why == "") || !strings.Contains(got, tt.why) {
+			t.Errorf("%s: the page says %q, want %q", name, got, tt.why)
+		}
+	}
+}
+
+func TestAGangWithANegativeMinimumIsRefused(t *testing.T) {
+	s := pair("1.37", 0)
+	s.Gang.Min = -1
+	if d, err := s.Decide(t.Context()); err == nil {
+		t.Errorf("got %+v, want an error", d)
+	}
+}
