@@ -91,3 +91,13 @@ func TestTheLimitOutlastsARestart(t *testing.T) {
 		h.expect("large evicts small")
 	}
 }
+
+// The higher job has kept large from using the rack.
+func TestAfterTheLimitAJobStillEvictsLowerOnes(t *testing.T) {
+	h, higher := newHarness(t, "a1", "a2"), gpuJob("higher", 20, 1, 8)
+	h.overtakeLimit = 4 * time.Hour
+	h.expect("higher on [a1], lower on [a2]", higher, gpuJob("lower", 5, 1, 8), gpuJob("large", 10, 2, 8))
+	h.now = h.now.Add(2 * h.overtakeLimit)
+	h.must(h.remove(higher))
+	h.expect("large evicts lower")
+}
