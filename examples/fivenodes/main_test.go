@@ -100,6 +100,14 @@ func TestOutput(t *testing.T) {
 	}
 }
 
+// The PDB allows one batch pod to go, and that frees too little. So both evict the youngest web pod.
+func TestBothMayEvictTheSame(t *testing.T) {
+	const want = "kube-scheduler evicts web-10 from node-5.\nThe library evicts the same.\n"
+	if got := exampletest.Output(t, run, "-cpu", "0.7", "-priority", "10000", "-budget"); !strings.Contains(got, want) {
+		t.Errorf("the output lacks %q:\n%s", want, got)
+	}
+}
+
 // The README's first command is among these.
 func TestEveryAnswerFitsOnOneScreen(t *testing.T) {
 	for _, args := range []string{"", "-cpu 0.5", "-priority 10000", "-priority 10000 -budget", "-cpu 5", "-cpu 5 -release 1.32", "-cpu 1m -budget"} {
