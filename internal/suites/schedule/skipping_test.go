@@ -136,6 +136,14 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			p.must(p.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "parent"}))
 			p.inGangs(preemption.PodGroup{Parent: "parent"})
 		},
+		"its gang has a higher member": func(p pair) {
+			p.inGangs(preemption.PodGroup{})
+			for _, group := range []string{"a", "b"} {
+				further := pod("z"+group, map[string]int32{"a": 5, "b": 6}[group], "")
+				further.Group = group
+				p.add(further)
+			}
+		},
 		"its gang has a further member, with constraints": func(p pair) {
 			p.inGangs(preemption.PodGroup{})
 			p.constrainBoth(avoiding(selecting("tier")))

@@ -108,15 +108,17 @@ func TestAPodThatStopsBorrowingInsideTheLoopGoesBeforeTheBorrowers(t *testing.T)
 }
 
 func TestAPodBorrowsIfAnyOfItsResourcesIsOverTheGuarantee(t *testing.T) {
-	for cpus, want := range map[int64]bool{1: false, 2: true} {
+	for larger, want := range map[string]bool{"": false, preemption.CPU: true, gpu: true} {
 		s, p := newScene(t, 1), inQueue("web", pod("p", 1, ""))
 		s.guarantee("ads", preemption.Resources{gpu: 5, preemption.CPU: 5})
-		s.guarantee("web", preemption.Resources{gpu: 2, preemption.CPU: 1})
-		p.Requests[preemption.CPU] = cpus
+		s.guarantee("web", preemption.Resources{gpu: 1, preemption.CPU: 1})
+		if p.Requests[preemption.CPU] = 1; larger != "" {
+			p.Requests[larger] = 2
+		}
 		s.add(p)
 		for d := range s.Schedule(t.Context(), noon, nil) {
 			if d.Borrows != want {
-				t.Errorf("with %d CPUs, Borrows is %t", cpus, d.Borrows)
+				t.Errorf("for the requests %v, Borrows is %t", p.Requests, d.Borrows)
 			}
 		}
 	}
