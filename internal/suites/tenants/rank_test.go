@@ -1,10 +1,13 @@
 package tenants
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"example.com/preemption"
+	"example.com/preemption/preemptiontest"
 )
 
 // exposed has a pod that fills the guarantee of ads, and a small one beside it.
@@ -88,12 +91,13 @@ func TestTheRankRuleHoldsForAParent(t *testing.T) {
 }
 
 func TestANomineeBorrowsOnlyBesideItsPeers(t *testing.T) {
-	for small, cleared := range map[int32]string{0: "", 1000: "urgent"} {
-		urgent := pod("urgent", "ads", 1000, 8, "")
-		urgent.NominatedNode = "n0"
-		c := cluster(t, nodes(8, 2), teams(8, 8), urgent, pod("small", "ads", small, 1, "n1"))
-		if got := names(decide(t, c, pod("new", "web", 0, 4, "")).ClearNominations); got != cleared {
-			t.Errorf("beside a teammate of priority %d it clears [%s]; want [%s]", small, got, cleared)
+	for _, x := range []struct {
+		small, preemptor int32
+		cleared          string
+	}{{0, 0, ""}, {0, 1000, ""}, {0, 1001, "urgent"}, {1000, 0, "urgent"}} {
+		c := cluster(t, nodes(8, 2), teams(8, 8), nominated("n0", pod("urgent", "ads", 1000, 8, "")), pod("small", "ads", x.small, 1, "n1"))
+		if got := names(decide(t, c, pod("new", "web", x.preemptor, 4, "")).ClearNominations); got != x.cleared {
+			t.Errorf("beside a teammate of priority %d, priority %d clears [%s]; want [%s]", x.small, x.preemptor, got, x.cleared)
 		}
 	}
 }
@@ -111,5 +115,99 @@ func TestTheRankRuleFollowsUpdates(t *testing.T) {
 	for priority, victim := range map[int32]string{0: "", 1000: "urgent"} {
 		check(t, c.SetPodGroup(&preemption.PodGroup{Name: "job", Priority: priority}))
 		wantAloneAndAsGang(t, byDefault, c, preemptor, victim, "")
+	}
+}
+
+// wantRankRule lets a pod of web at priority 0 ask for all of n0. If the rank rule protects a pod there, nobody is evicted, and
+// CheckResult refuses the plan that empties the node.
+func wantRankRule(t *testing.T, e preemption.Evaluator, c *preemption.Cluster, protects bool) {
+	t.Helper()
+	n := c.Node("n0")
+	p := only("n0", pod("new", "web", 0, n.Allocatable[gpu], ""))
+	if !protects {
+		wantAloneAndAsGang(t, e, c, p, names(c.PodsOn(n)), "")
+		return
+	}
+	wantAloneAndAsGang(t, e, c, p, "", "")
+	r := &preemption.Result{Outcome: preemption.OutcomePreempt, Node: n, Victims: c.Release().Victims(n, c, c.Groups())}
+	if err := preemptiontest.CheckResult(c, nil, p, r, preemptiontest.Settings{Evaluator: e}); err == nil || !strings.Contains(err.Error(), "rule: rank") {
+		t.Errorf("of evicting %v the check says %v; want the rank rule", r.Victims, err)
+	}
+}
+
+// Ads is guaranteed 4 GPUs. Its low pod on n1 takes it so far over that the borrowed rule protects nobody.
+func TestTheRankRuleHoldsForEachVictimWithTheOthersGone(t *testing.T) {
+	ads := func(name string, priority int32, gpus int64, node string) *preemption.Pod {
+		return pod(name, "ads", priority, gpus, node)
+	}
+	for name, x := range map[string]struct {
+		pods     []*preemption.Pod
+		protects bool
+	}{
+		"both victims borrow":            {[]*preemption.Pod{ads("a", 9, 2, "n0"), ads("b", 5, 2, "n0"), ads("c", 9, 4, "n1")}, false},
+		"only the lower victim borrows":  {[]*preemption.Pod{ads("a", 9, 2, "n0"), ads("b", 5, 2, "n0"), ads("c", 5, 4, "n1")}, true},
+		"only the higher victim borrows": {[]*preemption.Pod{ads("a", 9, 3, "n0"), ads("b", 5, 1, "n0"), ads("c", 9, 2, "n1")}, true},
+		"only the first victim borrows":  {[]*preemption.Pod{ads("a", 9, 3, "n0"), ads("b", 9, 1, "n0"), ads("c", 9, 3, "n1")}, true},
+		"only the second victim borrows": {[]*preemption.Pod{ads("a", 9, 1, "n0"), ads("b", 9, 3, "n0"), ads("c", 9, 3, "n1")}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := cluster(t, nodes(4, 8), teams(4, 8), append(x.pods, ads("low", 0, 4, "n1"))...)
+			wantRankRule(t, byDefault, c, x.protects)
+		})
+	}
+}
+
+// The PDB makes small count beside urgent, even in a plan that violates it.
+func TestAProtectedTeammateCountsAlthoughItIsAVictim(t *testing.T) {
+	c := cluster(t, nodes(5, 4), teams(4, 8), pod("urgent", "ads", 9, 4, "n0"), pod("small", "ads", 0, 1, "n0"), pod("low", "ads", 0, 4, "n1"))
+	wantRankRule(t, byDefault, c, true)
+	protect(t, c, 0, "small")
+	wantRankRule(t, byDefault, c, false)
+}
+
+// Either urgent pod fits the parent's guarantee alone. The rule leaves out only the victims of the pod's own team.
+func TestASiblingCountsAlthoughItIsAVictim(t *testing.T) {
+	queues := append(teams(0, 8), &preemption.Queue{Name: "research", Parent: "ml"}, &preemption.Queue{Name: "ml", Guarantee: preemption.Resources{gpu: 4}})
+	queues[0].Parent = "ml"
+	c := cluster(t, nodes(6, 4), queues, pod("a", "ads", 9, 3, "n0"), pod("b", "research", 9, 3, "n0"), pod("low", "ads", 0, 4, "n1"))
+	wantRankRule(t, byDefault, c, false)
+}
+
+// The job fits the guarantee at the priority of its launcher. A preemptor needs to outrank only the worker that it takes.
+func TestAHighLauncherShieldsNoElasticWorkerFromAHigherPod(t *testing.T) {
+	for priority, victim := range map[int32]string{10: "", 11: "worker"} {
+		c := cluster(t, nodes(4, 8), teams(8, 8),
+			in("job", pod("worker", "ads", 10, 4, "n0")), in("job", pod("launcher", "ads", 1000, 4, "n1")), pod("small", "ads", 0, 1, "n1"))
+		elastic(t, c, "job")
+		wantAloneAndAsGang(t, byDefault, c, only("n0", pod("new", "web", priority, 4, "")), victim, "")
+	}
+}
+
+// On each of the first twelve nodes a critical pod holds the preemptor's port. Only the pod on the last node can make room.
+func TestTheRankRuleIsTheSameAfterManyUselessNodes(t *testing.T) {
+	withPort := func(p *preemption.Pod) *preemption.Pod {
+		p.HostPorts = []preemption.HostPort{{Port: 80}}
+		return p
+	}
+	pods := []*preemption.Pod{pod("urgent", "ads", 1000, 8, "n12")}
+	for i := range 12 {
+		node := fmt.Sprint("n", i)
+		pods = append(pods, pod("low-"+node, "ads", 0, 8, node), withPort(pod("proxy-"+node, "", critical, 0, node)))
+	}
+	for name, x := range map[string]struct {
+		guarantee int64
+		priority  int32
+		evaluator preemption.Evaluator
+		victim    string
+	}{
+		"a guaranteed pod": {8, 1000, byDefault, ""},
+		"a borrower":       {7, 1000, byDefault, "urgent"},
+		"a higher pod":     {8, 1001, byDefault, "urgent"},
+		"AnyClaim":         {8, 1000, preemption.Evaluator{AnyClaim: true, Eligible: preemption.EligibleIfAll()}, "urgent"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := cluster(t, nodes(slices.Repeat([]int64{8}, 13)...), teams(x.guarantee, 8), pods...)
+			wantAloneAndAsGang(t, x.evaluator, c, withPort(pod("new", "web", x.priority, 8, "")), x.victim, "")
+		})
 	}
 }

@@ -62,10 +62,21 @@ func only(node string, p *preemption.Pod) *preemption.Pod {
 	return p
 }
 
+func nominated(node string, p *preemption.Pod) *preemption.Pod {
+	p.NominatedNode = node
+	return p
+}
+
 // deleted marks a pod that was deleted at noon.
 func deleted(grace time.Duration, p *preemption.Pod) *preemption.Pod {
 	p.Termination, p.GracePeriod, p.TerminatesAt = preemption.TerminatingOther, grace, noon.Add(grace)
 	return p
+}
+
+// elastic lets a group without a priority of its own shrink to one pod.
+func elastic(t *testing.T, c *preemption.Cluster, group string) {
+	t.Helper()
+	check(t, c.SetPodGroup(&preemption.PodGroup{Name: group, DisruptionMode: preemption.DisruptAll, MinCount: 1}))
 }
 
 func cluster(t *testing.T, nodes []*preemption.Node, queues []*preemption.Queue, pods ...*preemption.Pod) *preemption.Cluster {
@@ -137,9 +148,11 @@ func wantAloneAndAsGang(t *testing.T, e preemption.Evaluator, c *preemption.Clus
 
 var byDefault preemption.Evaluator
 
-// sparing has an Eligible that rejects one pod.
+// sparing has an Eligible that rejects the victims with a pod of that name.
 func sparing(name string) preemption.Evaluator {
-	return preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool { return v.Pods[0].Name != name }}
+	return preemption.Evaluator{Eligible: func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return !slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return p.Name == name })
+	}}
 }
 
 // protect puts some pods under one PDB.
