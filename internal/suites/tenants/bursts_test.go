@@ -3,6 +3,7 @@ package tenants
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -55,4 +56,32 @@ func TestASharedBurstIsStillExact(t *testing.T) {
 	if names(r.Delete) != "older" || !r.Exact {
 		t.Errorf("it evicts %v, exact: %t; want older, and exact", r.Delete, r.Exact)
 	}
+}
+
+// replicas returns the pods of a service, one on each of the nodes.
+func replicas(service string, start time.Time, nodes ...string) (list []*preemption.Pod) {
+	for _, node := range nodes {
+		p := pod(service+"-"+node, "ads", 0, 1, node)
+		p.Owner, p.Start = preemption.Owner{Kind: "ReplicaSet", Name: service}, start
+		list = append(list, p)
+	}
+	return list
+}
+
+// The youngest service has lost a pod. All replicas of the other are equally cheap.
+func TestACustomOrderChoosesWhoSharesABurst(t *testing.T) {
+	young := replicas("young", noon, "n0", "n1")
+	c := cluster(t, nodes(1, 1, 1, 1, 1), teams(0, 5), slices.Concat(young, replicas("old", noon.Add(-time.Hour), "n2", "n3", "n4"))...)
+	lastNode := preemption.Order{Name: "last node", Compare: func(a, b *preemption.Candidate) int { return strings.Compare(b.Node.Name, a.Node.Name) }}
+	e := preemption.Evaluator{
+		Orders: append(preemption.DefaultOrders(), lastNode), RecentVictims: []*preemption.Pod{{Name: "gone", Owner: young[0].Owner}},
+	}
+	want(t, decideBy(t, e, c, pod("new", "web", 0, 1, "")), "old-n4", "")
+}
+
+// The cluster still shows a recent victim as running. To evict it again costs its service nothing.
+func TestARecentVictimGoesBeforeAYoungerReplica(t *testing.T) {
+	pods := slices.Concat(replicas("shop", noon, "n0", "n1"), replicas("shop", noon.Add(-time.Hour), "n2"))
+	c := cluster(t, nodes(1, 1, 1), teams(0, 3), pods...)
+	want(t, decideBy(t, preemption.Evaluator{RecentVictims: pods[2:]}, c, pod("new", "web", 0, 1, "")), "shop-n2", "")
 }

@@ -52,6 +52,16 @@ func TestAVictimOfSuchAClaimIsALastResort(t *testing.T) {
 	}
 }
 
+// The claim is weighed as if the preemptor had no nomination yet, and a lower nominee is a lower teammate.
+func TestNominationsDoNotChangeWhoIsALastResort(t *testing.T) {
+	own, borrower := pod("own", "ads", 0, 8, "n0"), pod("borrower", "web", 50, 8, "n1")
+	urgent := nominated("n0", pod("urgent", "ads", 100, 8, ""))
+	want(t, decide(t, cluster(t, nodes(8, 8), teams(16, 0), own, borrower, urgent), urgent), "borrower", "")
+
+	c := cluster(t, nodes(8, 8, 2), teams(8, 0), own, borrower, nominated("n2", pod("small", "ads", 0, 2, "")))
+	wantAloneAndAsGang(t, byDefault, c, pod("urgent", "ads", 100, 8, ""), "own", "")
+}
+
 // The search for spare replicas rejects the teammate, which is a last replica too. That must not cost the claim.
 func TestSparingALastReplicaCostsNoClaim(t *testing.T) {
 	replica := func(service string, p *preemption.Pod) *preemption.Pod {
@@ -89,6 +99,14 @@ func TestPriorityDecidesWhereNoGuaranteeIsAtStake(t *testing.T) {
 			c := shortOfCPUs(t, pod("nightly", "web", x.priority, x.gpus, "n0"))
 			wantAloneAndAsGang(t, byDefault, c, withCPUs(pod("hotfix", "ads", 1000, 0, "")), x.victim, "")
 		})
+	}
+}
+
+func TestAByPriorityPodWithoutAGPUEvictsOnlyABorrower(t *testing.T) {
+	for gpus, victim := range map[int64]string{2: "", 4: "nightly"} {
+		c := shortOfCPUs(t, pod("nightly", "web", 1, gpus, "n0"))
+		check(t, c.SetQueue(&preemption.Queue{Name: "old", ByPriority: true}))
+		wantAloneAndAsGang(t, byDefault, c, withCPUs(pod("hotfix", "old", 1000, 0, "")), victim, "")
 	}
 }
 
