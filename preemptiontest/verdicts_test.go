@@ -41,10 +41,13 @@ func newTrial(t *testing.T, victim string, changes given) *trial {
 	return x
 }
 
-// check calls CheckResult, with a Most that just covers the one pod of each node.
+// check calls CheckResult, with a Most that just covers the one pod of each node, or with tenants the three of the cluster.
 func (x *trial) check(t *testing.T) error {
 	c := fixture.NewCluster(t, x.ClusterState)
 	s := preemptiontest.Settings{Evaluator: x.Evaluator, Release: x.Release, Groups: c.Groups(), Most: 1}
+	if len(x.Queues) > 0 {
+		s.Most = 3
+	}
 	return preemptiontest.CheckResult(c, x.DisruptionBudgets, x.pod, &x.result, s)
 }
 
@@ -110,6 +113,8 @@ func TestCheckResultJudgesTheChoice(t *testing.T) {
 	preempted := func(x *trial) { x.Pods[2].Termination = preemption.TerminatingByPreemption }
 	recent := func(x *trial) { x.RecentVictims = []*preemption.Pod{{Name: "gone", Owner: web}} }
 	const better, needless = "evicting [/a] from node n0 is better", "a PDB is violated, but evicting [/b]"
+	const betterPlan = "by evicting [/a] is better"
+	younger := func(x *trial) { x.Pods[0].Start = time.Unix(2, 0) }
 	for name, x := range map[string]struct {
 		victim string
 		given  given
@@ -126,6 +131,10 @@ func TestCheckResultJudgesTheChoice(t *testing.T) {
 		"a burst as kube-scheduler":        {"b", given{exact, owned, pending(web), best, asKubeScheduler}, better},
 		"a recent victim":                  {"b", given{exact, owned, recent}, ""},
 		"a recent victim at a higher cost": {"c", given{exact, owned, recent}, better},
+		"tenants, and no burst":            {"b", given{withTenants, younger, exact, owned}, betterPlan},
+		"tenants, and a burst":             {"b", given{withTenants, younger, exact, owned, pending(web)}, ""},
+		"tenants as kube-scheduler":        {"b", given{withTenants, younger, exact, owned, pending(web), asKubeScheduler}, betterPlan},
+		"tenants, and no workload":         {"b", given{withTenants, younger, exact, recent}, betterPlan},
 		"a refusal":                        {"", given{respected}, "it stays pending, but evicting [/a]"},
 		"a refusal that was cut short":     {"", given{respected, cutShort}, ""},
 		"a refusal as kube-scheduler":      {"", given{accepting, asKubeScheduler}, "unhelpful, but it fits on node n0"},
