@@ -69,6 +69,26 @@ func TestStatedGuaranteeIsNoSum(t *testing.T) {
 	}
 }
 
+func TestCountsAsComparesTheResourcesAndWhichAreGoverned(t *testing.T) {
+	cpus := map[string]int64{"cpu": 1}
+	for name, x := range map[string]struct {
+		queue Queue
+		same  bool
+	}{
+		"other amounts":            {Queue{Name: "a", Guarantee: gpus(9), Limit: cpus}, true},
+		"another device":           {Queue{Name: "a", Guarantee: map[string]int64{"tpu": 1}, Limit: cpus}, false},
+		"the other one guaranteed": {Queue{Name: "a", Guarantee: cpus, Limit: gpus(1)}, false},
+	} {
+		tree, err := New([]Queue{x.queue})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := example(t).CountsAs(tree); got != x.same {
+			t.Errorf("%s: CountsAs reports %t, want %t", name, got, x.same)
+		}
+	}
+}
+
 func TestUsage(t *testing.T) {
 	u := NewUsage(example(t))
 	u.Add(train, []int64{12, 5}, +1)
