@@ -160,8 +160,12 @@ func (c *crowd) addSettings(t testing.TB) {
 // Two preemptors arrive together, and the PDB of the lowest pods allows one eviction. Only kube-scheduler's count spends it twice.
 func TestByDefaultALaggingStatusBreaksNoPDB(t *testing.T) {
 	api := map[string]string{"app": "api"}
-	for asKubeScheduler, want := range map[bool]int{false: 1, true: 2} {
-		state := preemption.ClusterState{AsKubeScheduler: asKubeScheduler}
+	for _, x := range []struct {
+		asKubeScheduler bool
+		budgets         preemption.BudgetPolicy
+		want            int
+	}{{false, preemption.BudgetsAsUpstream, 1}, {true, preemption.BudgetsAsUpstream, 2}, {true, preemption.BudgetsExact, 1}, {true, preemption.BudgetsRespected, 1}} {
+		state := preemption.ClusterState{AsKubeScheduler: x.asKubeScheduler}
 		state.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "api", Allowed: 1, Selector: &preemption.Selector{MatchLabels: api}}}
 		for i := range 4 {
 			p := sized(fmt.Sprint("p", i), fmt.Sprint("n", i), int32(i/3), 1)
@@ -172,12 +176,13 @@ func TestByDefaultALaggingStatusBreaksNoPDB(t *testing.T) {
 			state.Nodes, state.Pods = append(state.Nodes, n), append(state.Pods, p)
 		}
 		pending := []*preemption.Pod{sized("web-1", "", 100, 1), sized("web-2", "", 100, 1)}
-		r, err := simulate.Run(t.Context(), simulate.World{Cluster: fixture.NewCluster(t, state), Lag: true, Pending: pending})
+		policy := simulate.Policy{Evaluator: preemption.Evaluator{Budgets: x.budgets}}
+		r, err := simulate.Run(t.Context(), simulate.World{Cluster: fixture.NewCluster(t, state), Policy: policy, Lag: true, Pending: pending})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if lost := r.Preemptions[0].Victims[0].Labels["app"] + r.Preemptions[1].Victims[0].Labels["app"]; lost != strings.Repeat("api", want) {
-			t.Errorf("AsKubeScheduler is %t, and the burst evicts %q, want %d pods of api", asKubeScheduler, lost, want)
+		if lost := r.Preemptions[0].Victims[0].Labels["app"] + r.Preemptions[1].Victims[0].Labels["app"]; lost != strings.Repeat("api", x.want) {
+			t.Errorf("%+v: the burst evicts %q, want %d pods of api", x, lost, x.want)
 		}
 	}
 }

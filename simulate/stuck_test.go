@@ -2,6 +2,8 @@ package simulate_test
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,5 +87,48 @@ func TestSpareStuckSeesEachVictimAfterAnEarlyCycle(t *testing.T) {
 				return map[string]simulate.Condition{hanging: simulate.Stuck}[p.Name]
 			},
 		}, "second")
+	}
+}
+
+// The pod on the first node was due at noon and never ends. The other pod started at some time after that.
+func TestTheStartOfARunDecidesWhoIsStuck(t *testing.T) {
+	late := noon.Add(time.Hour)
+	for name, x := range map[string]struct {
+		world, cluster, started time.Time
+		atOnce                  bool
+	}{
+		"the world's time":                   {late, noon, noon, true},
+		"the cluster's time":                 {time.Time{}, late, noon, true},
+		"the latest start":                   {time.Time{}, time.Time{}, late, true},
+		"the world's time before a start":    {noon, time.Time{}, late, false},
+		"the world's time before the others": {noon, late, late, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := besideOtherVictim(t, true)
+			state := w.Cluster.State()
+			first, second := deleted(state.Pods[0].Clone()), state.Pods[1].Clone()
+			first.TerminatesAt, second.Start = noon, x.started
+			state.Now, state.Pods = x.cluster, []*preemption.Pod{first, second}
+			w.Cluster, w.Now = fixture.NewCluster(t, state), x.world
+			evictions := story(mustRun(t, w), simulate.Evicted)
+			if len(evictions) != 1 || strings.HasPrefix(evictions[0], "0s ") != x.atOnce {
+				t.Errorf("the evictions are %q; want one, and at the start: %t", evictions, x.atOnce)
+			}
+		})
+	}
+}
+
+func TestAPodThatNeverRunsNamesItsStuckVictim(t *testing.T) {
+	for _, asKubeScheduler := range []bool{false, true} {
+		w := stuckWorld(t, 1, []*preemption.Pod{sized("old", "n1", 0, 4)}, "old")
+		state := w.Cluster.State()
+		state.AsKubeScheduler = asKubeScheduler
+		w.Cluster, w.Now, w.Pending = fixture.NewCluster(t, state), noon, []*preemption.Pod{sized("urgent", "", 100, 4)}
+		isNamed := func(line string) bool {
+			return strings.HasSuffix(line, "urgent never runs: its victim /old is stuck in termination")
+		}
+		if got := story(mustRun(t, w), simulate.GivesUp); !slices.ContainsFunc(got, isNamed) {
+			t.Errorf("with AsKubeScheduler %t: %q; want the stuck victim as the reason", asKubeScheduler, got)
+		}
 	}
 }
