@@ -306,8 +306,8 @@ func sparingStuck(e *preemption.Evaluator, _ *preemption.Pod, now time.Time) {
 	e.Eligible = preemption.SpareStuck(now, 2*time.Minute)
 }
 
-// report waits for old, which is stuck. SpareStuck gives old up two minutes after it was due. If that is before the retry,
-// report evicts batch. A woken report has had a second cycle, in which nothing changed.
+// report waits for old, which is stuck. SpareStuck gives old up two minutes after it was due. At the first retry after
+// that, report evicts batch. A woken report has had a second cycle, in which nothing changed.
 func TestTheLastRetrySeesItsOwnTime(t *testing.T) {
 	for _, test := range []struct {
 		name  string
@@ -318,7 +318,7 @@ func TestTheLastRetrySeesItsOwnTime(t *testing.T) {
 	}{
 		{"overdue", 20 * time.Second, false, []string{"5m30s report is placed on n2"}, 330 * time.Second},
 		{"overdue and woken", 20 * time.Second, true, []string{"6m0s report is placed on n2"}, 6 * time.Minute},
-		{"not overdue by then", 3 * time.Minute, false, nil, 0},
+		{"overdue only at the second retry", 3 * time.Minute, false, []string{"10m30s report is placed on n2"}, 630 * time.Second},
 	} {
 		for _, asGang := range []bool{false, true} {
 			t.Run(fmt.Sprint(test.name, "/gang=", asGang), func(t *testing.T) {

@@ -62,6 +62,28 @@ func TestTheDefaultRuleSeesAStuckVictimOfTheRun(t *testing.T) {
 	wantStartOn(t, besideOtherVictim(t, false), "first")
 }
 
+// The victim counts as stuck two minutes after its grace period, and the preemptor is tried again every five minutes.
+func TestAVictimThatIsStuckOnlyAfterTheFirstRetryIsGivenUp(t *testing.T) {
+	for grace, retry := range map[time.Duration]time.Duration{
+		179 * time.Second: 5 * time.Minute, 3 * time.Minute: 10 * time.Minute, time.Hour: 65 * time.Minute,
+	} {
+		w := besideOtherVictim(t, true)
+		first := w.Cluster.Pod("", "first").Clone()
+		first.GracePeriod = grace
+		if err := w.Cluster.UpdatePod(first); err != nil {
+			t.Fatal(err)
+		}
+		r, err := simulate.Run(t.Context(), w)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := noon.Add(retry + time.Minute) // the second victim takes a minute
+		if p := r.Cluster().Pod("", "urgent"); p.NodeName != "second" || !p.Start.Equal(want) {
+			t.Errorf("with a grace period of %v, the pod starts on %q at %v, want %v; %s", grace, p.NodeName, p.Start, want, r.Ending())
+		}
+	}
+}
+
 // An arrival makes the preemptor decide again while its victim has time left.
 func TestAFixedTimeMakesNoHealthyVictimStuck(t *testing.T) {
 	w := besideOtherVictim(t, false)
