@@ -117,7 +117,8 @@ func TestGroupBacksOffWhenAnotherSchedulerTakesTheRoom(t *testing.T) {
 		if status := b.scheduleGang(member); len(b.deleted()) != 2 {
 			t.Fatalf("%v, want both pods evicted", status)
 		}
-		member.Status.NominatedNodeName = "n1"
+		member = nominatedTo("n1", member)
+		b.fatal(b.pods.Update(member))
 
 		refill, slow := pod("refill", "n1", 10, 1000, 1), s.pods[0].DeepCopy()
 		refill.Spec.SchedulerName, slow.DeletionTimestamp = "other", new(metav1.Now())
@@ -168,15 +169,16 @@ func oldAndYoung() setup {
 func (b *policyBench) waitsOn(path string, p *v1.Pod) string {
 	b.t.Helper()
 	b.result = nil
-	status := b.attempt(path, p)
+	status := b.attempt(path, p.DeepCopy()) // the plugin goes on reading the pod that it is given
 	if deleted := b.deleted(); len(deleted) > 0 || !strings.Contains(status.Message(), "minRunTime") {
 		b.t.Fatalf("%s: %v, deleted %v; want it to wait", p.Name, status, deleted)
 	}
 	if b.result != nil && b.result.NominatedNodeName != "" {
 		b.nominated["n1"] = append(b.nominated["n1"], p)
 	}
-	if slices.Contains(b.nominated["n1"], p) {
+	if slices.ContainsFunc(b.nominated["n1"], func(nominee *v1.Pod) bool { return nominee.Name == p.Name }) {
 		p.Status.NominatedNodeName = "n1"
+		b.fatal(b.pods.Update(p.DeepCopy()))
 	}
 	return p.Status.NominatedNodeName
 }
