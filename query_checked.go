@@ -40,7 +40,7 @@ func (q *query) selectChecked(slot *nodeSlot, c *NodeCase, budget *best.Budget, 
 		return Selection{}, err
 	}
 	s, err := q.selectBestInstead(c, test, budget, bestByRequests)
-	if err == nil && fits && s.Status.Fits() && q.overrulesCompare(s, found) {
+	if err == nil && fits && s.Status.Fits() && q.overrulesCompare(s, found, budget) {
 		found.Exact = s.Exact
 		return found, nil
 	}
@@ -51,8 +51,18 @@ func (q *query) selectChecked(slot *nodeSlot, c *NodeCase, budget *best.Budget, 
 }
 
 // overrulesCompare reports whether the best victims violate as many PDBs as the reprieve's, and Compare would rather keep them.
-func (q *query) overrulesCompare(searched, reprieved Selection) bool {
-	if q.Compare == nil || searched.Violations < reprieved.Violations {
+//
+// An unfinished search may get more steps later, and end with such victims. The engine would by then have ruled out other
+// nodes against this one. So until then its victims are taken only to save a violation that no better set would give up.
+func (q *query) overrulesCompare(searched, reprieved Selection, budget *best.Budget) bool {
+	if q.Compare == nil {
+		return false
+	}
+	savesViolation := searched.Violations < reprieved.Violations
+	if !searched.Exact && budget.Steps < best.NodeSteps {
+		return !savesViolation || q.searchOrder()[0] != best.Violations
+	}
+	if savesViolation {
 		return false
 	}
 	ranked := func(s Selection) []*Victim {
@@ -70,11 +80,15 @@ func (q *query) selectBestInstead(c *NodeCase, test *fitTest, budget *best.Budge
 			return Selection{Victims: k.Victims, Violations: k.Violations, Exact: !budget.CutShort}, err
 		}
 	}
-	order := leadingCriteria(q.Orders)
-	if len(order) == 0 {
-		order = best.Default
+	return c.selectBest(q.searchOrder(), budget)
+}
+
+// searchOrder returns the built-in orders that Orders begins with, or the default ones if a custom order comes first.
+func (q *query) searchOrder() []best.Criterion {
+	if order := leadingCriteria(q.Orders); len(order) > 0 {
+		return order
 	}
-	return c.selectBest(order, budget)
+	return best.Default
 }
 
 // passesWithout removes victims and tests the fit. After a refusal they are back in place.
