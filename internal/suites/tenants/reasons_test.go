@@ -44,6 +44,15 @@ func TestARefusalSaysByHowMuchAParentIsOver(t *testing.T) {
 	wantReason(t, sparing("small"), c, pod("new", "ads", 100, 4, ""), "Claim rule: queue ml would be over its guarantee of gpu by 3")
 }
 
+// Ads is guaranteed 2 GPUs, and would use 6 if its lower pod cannot be evicted. The refusal is certain without a look at that pod.
+func TestARefusalDoesNotUnderstateByHowMuchATeamIsOver(t *testing.T) {
+	const reason = "Claim rule: queue ads would be over its guarantee of gpu by "
+	for priority, excess := range map[int32]string{0: "at least 2,", 100: "4,"} {
+		c := cluster(t, nodes(4, 2), teams(2, 0), pod("borrower", "web", 0, 4, "n0"), pod("small", "ads", priority, 2, "n1"))
+		wantReason(t, sparing("small"), c, pod("new", "ads", 100, 4, ""), reason+excess)
+	}
+}
+
 // Evicting the borrower would keep org within its limit, but no eviction can give ads a claim against it.
 func TestALimitIsTheReasonIfNoClaimCanBeEarned(t *testing.T) {
 	for name, queues := range map[string][]*preemption.Queue{
