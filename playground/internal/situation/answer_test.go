@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 )
@@ -68,5 +69,30 @@ func TestAGangWithANegativeMinimumIsRefused(t *testing.T) {
 	s.Gang.Min = -1
 	if d, err := s.Decide(t.Context()); err == nil {
 		t.Errorf("got %+v, want an error", d)
+	}
+}
+
+// The fourth member has no group, and a lower priority than the victims.
+func TestAPodThatIsAddedToAGangGetsBothAnswers(t *testing.T) {
+	s := gang()
+	added := s.Pods[5]
+	added.Node = ""
+	s.Pods, s.Pending = s.Pods[:5], append(s.Pending, added)
+	for _, s.Rules = range []string{"", Library} {
+		text, err := json.Marshal(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		both, err := new(Session).decide(string(text))
+		if err != nil {
+			t.Fatalf("under the rules %q: %v", s.Rules, err)
+		}
+		if !strings.HasPrefix(both.Headline, "4 of 4 members get") || !strings.HasPrefix(both.OtherHeadline, "4 of 4 members get") {
+			t.Errorf("under the rules %q the answers are %q and %q", s.Rules, both.Headline, both.OtherHeadline)
+		}
+		if _, err := s.Compare(t.Context()); err != nil {
+			t.Errorf("under the rules %q: %v", s.Rules, err)
+		}
+		checkScenario(t, s.Scenario(), both.Outcome, both.Victims)
 	}
 }

@@ -105,8 +105,8 @@ func (s *Situation) imports() []string {
 func (s *Situation) askGang(put func(string, ...any)) {
 	put("gang := &preemption.Gang{Namespace: %q, Name: %q, Priority: %d, MinCount: %d, Members: []*preemption.Pod{",
 		namespace, s.Gang.Name, s.Gang.Priority, s.Gang.Min)
-	for i := range s.Pending {
-		put("%s,", s.Pending[i].literal())
+	for _, member := range s.preemptors() {
+		put("%s,", member.literal())
 	}
 	planner := "nil"
 	if _, chosen := s.gang(nil); chosen != nil {

@@ -5,9 +5,11 @@
 package situation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"example.com/preemption"
@@ -162,12 +164,24 @@ func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) 
 		state.DisruptionBudgets = append(state.DisruptionBudgets, s.Budgets[i].budget())
 	}
 	var pending []*preemption.Pod
-	for i := range s.Pending {
-		p := s.Pending[i].pod()
+	for _, asked := range s.preemptors() {
+		p := asked.pod()
 		p.NodeName = ""
 		pending = append(pending, p)
 	}
 	return state, pending, errors.Join(errs...)
+}
+
+// preemptors returns the pending pods as they are decided. A pod's form has no field for its group, and the library refuses
+// a gang whose member has neither a group nor the gang's priority. So a pod that was added to a gang gets the gang's group.
+func (s *Situation) preemptors() []Pod {
+	pods := slices.Clone(s.Pending)
+	if s.Gang != nil && s.Rules == Library {
+		for i := range pods {
+			pods[i].Group = cmp.Or(pods[i].Group, s.Gang.Name)
+		}
+	}
+	return pods
 }
 
 func (n *Node) node() *preemption.Node {
