@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"regexp"
 	"slices"
-	"strconv"
 
 	"example.com/preemption"
 )
@@ -101,7 +100,7 @@ func (r resources) read() (n need, other []string, err error) {
 }
 
 var (
-	number   = regexp.MustCompile(`^([0-9]{1,19}(?:\.[0-9]{0,18})?)(?:[eE]([0-9]{1,2}))?([a-zA-Z]{0,2})$`)
+	number   = regexp.MustCompile(`^(\+?[0-9]{0,19}(?:\.[0-9]{0,18})?(?:[eE][+-]?[0-9]{1,2})?)([a-zA-Z]{0,2})$`)
 	suffixes = map[string]*big.Rat{
 		"n": big.NewRat(1, 1e9), "u": big.NewRat(1, 1e6), "m": big.NewRat(1, 1000), "": big.NewRat(1, 1),
 		"k": big.NewRat(1e3, 1), "M": big.NewRat(1e6, 1), "G": big.NewRat(1e9, 1), "T": big.NewRat(1e12, 1),
@@ -111,21 +110,18 @@ var (
 	}
 )
 
-// quantity reads a Kubernetes quantity such as 250m, 1.5, 8Gi or 1e3, times a
+// quantity reads a Kubernetes quantity such as 250m, .5, 8Gi or 1e3, times a
 // factor and rounded up.
 func quantity(s string, times int64) (int64, error) {
 	parts := number.FindStringSubmatch(s)
-	if parts == nil || suffixes[parts[3]] == nil {
+	if parts == nil || suffixes[parts[2]] == nil {
 		return 0, fmt.Errorf("%q is not a quantity", s)
 	}
 	v, ok := new(big.Rat).SetString(parts[1])
 	if !ok {
 		return 0, fmt.Errorf("%q is not a quantity", s)
 	}
-	v.Mul(v, suffixes[parts[3]])
-	if exponent, err := strconv.Atoi(parts[2]); err == nil {
-		v.Mul(v, new(big.Rat).SetInt(new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(exponent)), nil)))
-	}
+	v.Mul(v, suffixes[parts[2]])
 	v.Mul(v, big.NewRat(times, 1))
 	up := new(big.Int).Add(v.Num(), new(big.Int).Sub(v.Denom(), big.NewInt(1)))
 	up.Quo(up, v.Denom())

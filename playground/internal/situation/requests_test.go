@@ -49,12 +49,14 @@ func TestRequestsOfAPod(t *testing.T) {
 func TestQuantity(t *testing.T) {
 	for text, want := range map[string]int64{
 		"128974848": 128974848, "129e6": 129_000_000, "129M": 129_000_000, "123Mi": 123 << 20, "1.5Gi": 3 << 29, "1500m": 2, "7Ei": 7 << 60,
+		".5Ki": 512, "+3": 3, "3.": 3, "25e-1": 3, "2E+3": 2000, "2E": 2e18, "010": 10,
 	} {
 		if got, err := quantity(text, 1); got != want || err != nil {
 			t.Errorf("%s is read as %d and %v, want %d", text, got, err, want)
 		}
 	}
-	for text, want := range map[string]string{"1GB": "is not a quantity", "-1": "is not a quantity", "8Ei": "more than the page can count"} {
+	const invalid = "is not a quantity"
+	for text, want := range map[string]string{"1GB": invalid, "-1": invalid, "": invalid, "Mi": invalid, "e3": invalid, "8Ei": "more than the page can count"} {
 		if _, err := quantity(text, 1); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: the error is %v, want %q", text, err, want)
 		}
