@@ -36,6 +36,7 @@ func Import(text []byte) (*Situation, error) {
 		in.add(&items[i])
 	}
 	in.orderPending()
+	in.noteToleratedCordon(items)
 	if len(s.Nodes) == 0 {
 		in.errs = append(in.errs, errors.New("there are no nodes in it: kubectl get nodes,pods,pdb,priorityclasses -A -o json"))
 	}
@@ -180,6 +181,9 @@ func (in *importer) add(o *object) {
 }
 
 func (in *importer) node(o *object) {
+	if o.Status.Allocatable == nil { // the API server fills it in like this
+		o.Status.Allocatable = o.Status.Capacity
+	}
 	r, other, err := o.Status.Allocatable.read()
 	if err != nil {
 		in.fail(o, err)
@@ -230,6 +234,7 @@ func (in *importer) pod(o *object) {
 	}
 	if g := o.Spec.SchedulingGroup; g != nil {
 		p.Group = in.inNamespaceOf(o, g.PodGroupName)
+		in.noteUnknownGroup(p.Group)
 	}
 	if o.Status.StartTime != "" {
 		at, err := time.Parse(time.RFC3339, o.Status.StartTime)

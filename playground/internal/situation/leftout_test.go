@@ -22,6 +22,10 @@ func TestImportSaysWhatItLeavesOut(t *testing.T) {
 		`"resources": {"limits": {"cpu": "1"}}`:                                                              "a pod's own limits without requests are left out",
 		`"resourceClaims": [{"name": "gpu"}]`:                                                                "device claims are left out",
 		`"containers": [{"ports": [{"hostPort": 80}]}]`:                                                      "host ports are left out",
+		`"hostNetwork": true, "containers": [{"ports": [{"containerPort": 80}]}]`:                            "host ports are left out",
+		`"hostNetwork": true, "containers": [{}]`:                                                            "",
+		`"containers": [{"ports": [{"containerPort": 80}]}]`:                                                 "",
+		`"schedulingGroup": {"podGroupName": "job"}`:                                                         "pod groups are left out",
 		`"topologySpreadConstraints": [{"whenUnsatisfiable": "ScheduleAnyway"}]`:                             "",
 		`"affinity": {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 10}]}}`: "",
 	} {
@@ -55,6 +59,11 @@ func TestNotesOfAnImport(t *testing.T) {
 	low := func(status string) string { return objectWith("Pod", "low", "", `"priority": 1`, status) }
 	high := func(status string) string { return objectWith("Pod", "high", "", `"priority": 2`, status) }
 	resized := func(spec, status string) string { return objectWith("Pod", "p", "", spec, status) }
+	cordoned := objectWith("Node", "b", "", `"unschedulable": true`, "")
+	tolerating := func(key, node string) string {
+		return podWith("p", node, "", `"tolerations": [{"key": "`+key+`", "operator": "Exists"}],`)
+	}
+	member := podWith("p", "", "", `"schedulingGroup": {"podGroupName": "job"},`)
 	const (
 		nominated     = `"nominatedNodeName": "a"`
 		ownRequests   = `"resources": {` + oneCPU + `}`
@@ -64,9 +73,15 @@ func TestNotesOfAnImport(t *testing.T) {
 		items []string
 		want  string
 	}{
-		"a taint":                       {[]string{tainted("NoSchedule")}, "taints are" + mayDiffer},
-		"a soft taint":                  {[]string{tainted("PreferNoSchedule")}, ""},
-		"the usual resources of a node": {[]string{nodeWith("b", `"ephemeral-storage": "9Gi", "hugepages-2Mi": "2Mi", "amd.com/gpu": "0"`)}, ""},
+		"a taint":                          {[]string{tainted("NoSchedule")}, "taints are" + mayDiffer},
+		"a soft taint":                     {[]string{tainted("PreferNoSchedule")}, ""},
+		"the usual resources of a node":    {[]string{nodeWith("b", `"ephemeral-storage": "9Gi", "hugepages-2Mi": "2Mi", "amd.com/gpu": "0"`)}, ""},
+		"a pending pod tolerates a cordon": {[]string{cordoned, tolerating("", "")}, "the toleration of a cordon is" + mayDiffer},
+		"it tolerates something else":      {[]string{cordoned, tolerating("node.kubernetes.io/not-ready", "")}, ""},
+		"a running pod tolerates a cordon": {[]string{cordoned, tolerating("", "a")}, ""},
+		"no node is cordoned":              {[]string{tolerating("", "")}, ""},
+		"the settings have a pod's group":  {[]string{member, settingsWith(`{"release": "1.37", "groups": [{"name": "job"}]}`)}, ""},
+		"the settings have its gang":       {[]string{member, settingsWith(`{"release": "1.37", "gang": {"name": "job"}}`)}, ""},
 		"each note stands once, in order": {
 			[]string{nodeWith("b", `"b.io/fpga": 1`), nodeWith("c", `"a.io/fpga": 1, "b.io/fpga": 1`)},
 			"resource a.io/fpga is left out; resource b.io/fpga is left out",
