@@ -108,6 +108,14 @@ func TestBothMayEvictTheSame(t *testing.T) {
 	}
 }
 
+// The PDB makes kube-scheduler put report back early, so it is not the library that spares it.
+func TestTheLibraryClaimsNoPodThatBothSpare(t *testing.T) {
+	const want = "kube-scheduler evicts batch-21 from node-5.\nThe library evicts batch-24 from node-5.\n"
+	if got := exampletest.Output(t, run, "-cpu", "0.5", "-budget"); !strings.Contains(got, want) {
+		t.Errorf("the output lacks %q:\n%s", want, got)
+	}
+}
+
 // The README's first command is among these.
 func TestEveryAnswerFitsOnOneScreen(t *testing.T) {
 	for _, args := range []string{"", "-cpu 0.5", "-priority 10000", "-priority 10000 -budget", "-cpu 5", "-cpu 5 -release 1.32", "-cpu 1m -budget"} {

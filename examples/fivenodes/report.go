@@ -67,7 +67,7 @@ func preemptionOn(x, ours *preemption.Examination) []string {
 	own := "The library evicts " + victims(ours) + "."
 	if victims(ours) == victims(x) {
 		own = "The library evicts the same."
-	} else if strings.HasPrefix(ours.DecidedBy, "sparing") {
+	} else if evictsReport(x) && !evictsReport(ours) {
 		own = "The library spares report, and evicts " + victims(ours) + "."
 	}
 	return []string{
@@ -75,6 +75,10 @@ func preemptionOn(x, ours *preemption.Examination) []string {
 		wrap(fmt.Sprintf("kube-scheduler removes all %d lower pods, and puts back those that still fit:", len(r.Removed))) + turns(r.Steps) +
 			wrap(fmt.Sprintf("The nodes are tied until this criterion: %s.", cmp.Or(x.DecidedBy, "their order"))),
 	}
+}
+
+func evictsReport(x *preemption.Examination) bool {
+	return slices.ContainsFunc(x.Delete, func(p *preemption.Pod) bool { return p.Name == "report" })
 }
 
 func victims(x *preemption.Examination) string {
