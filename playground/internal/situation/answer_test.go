@@ -96,3 +96,16 @@ func TestAPodThatIsAddedToAGangGetsBothAnswers(t *testing.T) {
 		checkScenario(t, s.Scenario(), both.Outcome, both.Victims)
 	}
 }
+
+func TestALittleMemoryChangesNoSituation(t *testing.T) {
+	for _, s := range Presets() {
+		before, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.Pending[0].Memory = 100
+		if after, err := s.Decide(t.Context()); err != nil || after.Headline != before.Headline {
+			t.Errorf("%s: got %+v and %v, want %q", s.Title, after, err, before.Headline)
+		}
+	}
+}

@@ -8,6 +8,9 @@ import (
 
 var newestRelease = preemption.ReleaseNewest.String()
 
+// nodeMemory is in MiB. Without it, a user who gives a pod some memory would find no node for it.
+const nodeMemory = 8192
+
 // Presets are the situations that the page offers. It opens on the first.
 func Presets() []Situation {
 	return []Situation{
@@ -31,7 +34,7 @@ func lastReplica() Situation {
 	}
 	return Situation{
 		Title: "Two full nodes: the library spares the last replica of checkout", Release: newestRelease, Rules: Library,
-		Nodes: []Node{{Name: "node-1", CPU: 2000, Memory: 8192}, {Name: "node-2", CPU: 2000, Memory: 8192}},
+		Nodes: []Node{{Name: "node-1", CPU: 2000, Memory: nodeMemory}, {Name: "node-2", CPU: 2000, Memory: nodeMemory}},
 		Pods: []Pod{
 			run("db", "db", "node-1", 2000, 60), run("checkout", "checkout", "node-1", 100, 240),
 			run("search-1", "search", "node-2", 100, 120), run("search-2", "search", "node-2", 100, 180),
@@ -52,7 +55,7 @@ func article(title string, priority int32, cpu int64, budget, never bool) Situat
 	}
 	for n := range 5 {
 		node := fmt.Sprintf("node-%d", n+1)
-		s.Nodes = append(s.Nodes, Node{Name: node, CPU: 4000})
+		s.Nodes = append(s.Nodes, Node{Name: node, CPU: 4000, Memory: nodeMemory})
 		for i := range 2 {
 			run("web", 2*n+i+1, node, 1000, 750)
 		}
@@ -74,7 +77,7 @@ func article(title string, priority int32, cpu int64, budget, never bool) Situat
 func greedy() Situation {
 	return Situation{
 		Title: "Greedy takes two where one would do", Release: newestRelease,
-		Nodes: []Node{{Name: "node-1", CPU: 4000}},
+		Nodes: []Node{{Name: "node-1", CPU: 4000, Memory: nodeMemory}},
 		Pods: []Pod{
 			{Name: "large", Node: "node-1", Priority: 10, CPU: 2000, Start: 60, Labels: map[string]string{"app": "large"}, Owner: "ReplicaSet/large", Grace: 10},
 			{Name: "small-1", Node: "node-1", Priority: 10, CPU: 1000, Start: 120, Labels: map[string]string{"app": "small"}, Owner: "ReplicaSet/small", Grace: 10},
@@ -93,7 +96,7 @@ func budgetRace() Situation {
 	}
 	for i, app := range []string{"web", "web", "other"} {
 		node := fmt.Sprintf("node-%d", i+1)
-		s.Nodes = append(s.Nodes, Node{Name: node, CPU: 1000})
+		s.Nodes = append(s.Nodes, Node{Name: node, CPU: 1000, Memory: nodeMemory})
 		p := Pod{
 			Name: fmt.Sprintf("%s-%d", app, i+1), Node: node, Priority: 10, CPU: 1000, Start: int64(i+1) * 60,
 			Labels: map[string]string{"app": app}, Owner: "ReplicaSet/" + app, Grace: 20,
@@ -115,7 +118,9 @@ func gang() Situation {
 		Title: "A gang of three: of use together only", Release: newestRelease,
 		Gang: &Gang{Name: "job", Priority: 50},
 		Nodes: []Node{
-			{Name: "node-1", CPU: 8000, GPU: 4}, {Name: "node-2", CPU: 8000, GPU: 4}, {Name: "node-3", CPU: 8000, GPU: 4},
+			{Name: "node-1", CPU: 8000, Memory: nodeMemory, GPU: 4},
+			{Name: "node-2", CPU: 8000, Memory: nodeMemory, GPU: 4},
+			{Name: "node-3", CPU: 8000, Memory: nodeMemory, GPU: 4},
 		},
 	}
 	for i, p := range []struct {
@@ -141,7 +146,7 @@ func gang() Situation {
 func thrash() Situation {
 	return Situation{
 		Title: "Thrash: up to 1.37 two groups of priority 0 evict each other for ever", Release: "1.37",
-		Nodes:  []Node{{Name: "node-1", CPU: 2000}},
+		Nodes:  []Node{{Name: "node-1", CPU: 2000, Memory: nodeMemory}},
 		Groups: []Group{{Name: "a"}, {Name: "b"}},
 		Pods: []Pod{{
 			Name: "a", Node: "node-1", Priority: 10, CPU: 2000, Start: 60, Grace: 30, Group: "a",
@@ -161,7 +166,7 @@ func chain() Situation {
 		priority int32
 	}{{"mid", 50}, {"low", 10}} {
 		node := fmt.Sprintf("node-%d", i+1)
-		s.Nodes = append(s.Nodes, Node{Name: node, CPU: 2000, Labels: map[string]string{"zone": fmt.Sprint(i + 1)}})
+		s.Nodes = append(s.Nodes, Node{Name: node, CPU: 2000, Memory: nodeMemory, Labels: map[string]string{"zone": fmt.Sprint(i + 1)}})
 		s.Pods = append(s.Pods, Pod{
 			Name: p.name, Node: node, Priority: p.priority, CPU: 2000, Start: 60, Grace: 5,
 			Labels: map[string]string{"app": p.name}, Owner: "ReplicaSet/" + p.name,
