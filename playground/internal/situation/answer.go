@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -173,7 +172,7 @@ func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *
 		}
 	}
 	d.Victims = namesOf(r.Victims)
-	nodes := strings.Join(slices.Compact(slices.Sorted(maps.Values(d.Assignments))), ", ")
+	nodes := nodesOf(r)
 	switch r.Outcome {
 	case preemption.OutcomeFits:
 		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(members), nodes)
@@ -185,6 +184,18 @@ func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *
 	}
 	d.choose()
 	return d, nil
+}
+
+// nodesOf lists the nodes that a gang's members get.
+func nodesOf(r *preemption.GangResult) string {
+	var names []string
+	for _, x := range r.Assignments {
+		if x.Node != nil {
+			names = append(names, x.Node.Name)
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), ", ")
 }
 
 // tell makes the answer of an examination, and the list of its steps.

@@ -102,7 +102,7 @@ func (v *Variant) decide(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		v.Outcome, v.Evicted, v.Violations = r.Outcome.String(), namesOf(r.Victims), r.Violations
+		v.Outcome, v.Evicted, v.Violations, v.Node = r.Outcome.String(), namesOf(r.Victims), r.Violations, nodesOf(r)
 		return nil
 	}
 	r, err := e.Preempt(ctx, c, first(pending))

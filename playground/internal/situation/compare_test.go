@@ -48,3 +48,11 @@ func TestABrokenSituationIsNotCompared(t *testing.T) {
 		t.Errorf("got %+v, want an error", variants)
 	}
 }
+
+func TestTheComparisonNamesTheNodesOfAGang(t *testing.T) {
+	s := pair("1.37", 1000)
+	s.Nodes = []Node{{Name: "b", CPU: 1000}, {Name: "a", CPU: 1000}}
+	if variants, err := s.Compare(t.Context()); err != nil || variants[0].Node != "a, b" {
+		t.Errorf("got %+v and %v, want the nodes a and b", variants, err)
+	}
+}
