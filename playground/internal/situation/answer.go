@@ -256,11 +256,10 @@ func (d *Decision) conclude(x *preemption.Examination) {
 		d.Victims = namesOf(x.Victims)
 		d.Headline = fmt.Sprintf("%s gets %s; %s to go: %s.", name, x.Node.Name, have(len(d.Victims)), strings.Join(d.Victims, ", "))
 		if len(x.Candidates) > 1 {
-			by := x.DecidedBy
-			if by == "" {
-				by = "the order of the nodes"
-			}
+			by := cmp.Or(x.DecidedBy, "the order of the nodes")
 			d.why = fmt.Sprintf(" Of %d nodes that can be cleared it was chosen for %s.", len(x.Candidates), by)
+		} else if x.DecidedBy != "" {
+			d.why = " That was chosen for " + x.DecidedBy + "."
 		}
 	case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
 		d.Headline = fmt.Sprintf("%s may not preempt now: %s", name, x.Reason)

@@ -2,6 +2,7 @@ package situation
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -106,6 +107,37 @@ func TestALittleMemoryChangesNoSituation(t *testing.T) {
 		s.Pending[0].Memory = 100
 		if after, err := s.Decide(t.Context()); err != nil || after.Headline != before.Headline {
 			t.Errorf("%s: got %+v and %v, want %q", s.Title, after, err, before.Headline)
+		}
+	}
+}
+
+func TestTheStepsSayWhomTheLibrarySpares(t *testing.T) {
+	s := lastReplica()
+	for rules, want := range map[string][]string{
+		Library: {
+			"node-1: node(s) had too few spare replicas. The rules spare checkout, despite a lower priority.",
+			"Remove all pods that may be evicted from node-2: search-2. Now web fits. The rules spare search-1, despite a lower priority.",
+			"web gets node-2; 1 pod has to go: search-2. That was chosen for sparing the last replica of ReplicaSet/checkout in namespace default.",
+		},
+		"": nil,
+	} {
+		s.Rules = rules
+		d, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for i := range d.Steps() {
+			step, err := d.Step(i)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.Contains(step.Text, " spar") {
+				got = append(got, step.Text)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("under the rules %q the steps say %q, want %q", rules, got, want)
 		}
 	}
 }

@@ -101,7 +101,7 @@ func (d *Decision) Step(i int) (*Step, error) {
 		}
 		s.Sums = d.sums(r.Node, nil)
 	case "test":
-		s.Verdict, s.Text = "refused", fmt.Sprintf("%s: %s.", node, r.Status.Message())
+		s.Verdict, s.Text = "refused", fmt.Sprintf("%s: %s.", node, r.Status.Message())+d.spared(r)
 		if !r.Examined {
 			s.Text = "No eviction on " + node + " can change that."
 		}
@@ -116,7 +116,7 @@ func (d *Decision) Step(i int) (*Step, error) {
 		if refusedEmpty(r) {
 			s.Verdict, s.Text = "refused", fmt.Sprintf("Even so: %s.", r.Status.Message())
 		}
-		s.Text = fmt.Sprintf("Remove all pods that may be evicted from %s: %s. %s", node, strings.Join(s.Gone, ", "), s.Text)
+		s.Text = fmt.Sprintf("Remove all pods that may be evicted from %s: %s. %s", node, strings.Join(s.Gone, ", "), s.Text) + d.spared(r)
 	case "classify":
 		v := &r.Violating[m.at]
 		s.Gone, s.Pods = namesOf(r.Removed), podNames(v.Victim.Pods)
@@ -128,6 +128,24 @@ func (d *Decision) Step(i int) (*Step, error) {
 		s.Text = fmt.Sprintf("%s can be cleared by evicting %s, with %s.", node, strings.Join(s.Pods, ", "), plural(r.Candidate.Violations, "budget violation"))
 	}
 	return s, nil
+}
+
+// spared names the lower pods of a node that no step is about, such as last replicas. It is empty if there are none.
+func (d *Decision) spared(r *preemption.NodeReport) string {
+	var names []string
+	for _, p := range d.cluster.PodsOn(r.Node) {
+		if p.Priority < d.preemptor.Priority {
+			names = append(names, p.Name)
+		}
+	}
+	names = without(names, namesOf(r.Removed))
+	for _, v := range r.Protected {
+		names = without(names, podNames(v.Victim.Pods))
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return " The rules spare " + strings.Join(names, ", ") + ", despite a lower priority."
 }
 
 // reprieve tells of one victim put back.
