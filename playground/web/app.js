@@ -14,30 +14,28 @@ let timer = 0; // of the time line while it plays
 let selected = null; // the name of a pod
 let selectedNode = null;
 let later = 0; // the timer of what can wait until the answer is on the page
-let unkept = null; // "push" or "replace" while the address does not have the situation yet
+let unkept = null; // "push", "slide" or "replace" while the address does not have the situation yet
+let slid = false; // the slider has made the latest step of the history
 let parked = []; // the nodes that the slider has taken away, each with its pods
 
 // ---- state and address
 
 // change edits the situation, which is no preset any more. Each change is a step of the browser's history.
-function change(edit) {
-  keep();
-  changeInOneStep(edit);
-}
-
-// changeInOneStep joins the changes that come before the address is written, as those of a slider do.
-function changeInOneStep(edit) {
+// The slider's moves share one step, or a single drag would push the user's cluster out of the history.
+function change(edit, how = "push") {
+  if (how !== "slide" || unkept !== "slide") keep();
   situation.title = undefined;
   $("preset").value = "";
   edit(situation);
-  unkept = "push";
+  unkept = how;
   refresh();
 }
 
 function load(next, how = "push") {
   if (how === "push") keep();
   unkept = how;
-  parked = [];
+  slid = false;
+  parked = (how === "replace" && history.state?.parked) || [];
   document.body.classList.remove("damaged");
   situation = next;
   situation.nodes = situation.nodes || [];
@@ -103,12 +101,15 @@ function decide() {
   return got;
 }
 
-// keep writes the situation into the address.
+// keep writes the situation into the address. The history keeps the parked nodes, so that they outlast Back and a reload.
 function keep() {
   const how = unkept;
   unkept = null;
   const address = how && attempt(() => "#" + ask("link", situation));
-  if (address && address !== location.hash) history[how + "State"](null, "", address);
+  if (!address || address === location.hash) return;
+  const replaces = how === "replace" || (how === "slide" && slid);
+  history[replaces ? "replaceState" : "pushState"]({ parked }, "", address);
+  slid = how === "slide";
 }
 
 function draw() {
@@ -314,7 +315,7 @@ function addBudget() {
 
 // setCount takes the last nodes away, or brings them back. Beyond those it adds copies of the last node with its pods.
 function setCount(n) {
-  changeInOneStep((s) => {
+  change((s) => {
     while (s.nodes.length > n) {
       const node = s.nodes.pop();
       parked.push({ node, pods: s.pods.filter((p) => p.node === node.name) });
@@ -340,7 +341,7 @@ function setCount(n) {
       for (const p of s.pods.filter((x) => x.node === like.name)) s.pods.push({ ...p, name: fresh(p.name.replace(/-?\d+$/, "") + "-"), node: name });
       s.nodes.push({ ...like, name });
     }
-  });
+  }, "slide");
 }
 
 // ---- wiring
