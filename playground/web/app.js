@@ -274,7 +274,9 @@ function drawBudgets() {
     row.querySelector(".idle").textContent = whyIdle(b);
     for (const input of row.querySelectorAll("input")) {
       const field = input.dataset.budget;
-      if (input !== document.activeElement) input.value = field === "app" ? (b.labels || {}).app || "" : b[field] || (field === "allowed" ? 0 : "");
+      const value = field === "app" ? (b.labels || {}).app || "" : b[field] || (field === "allowed" ? 0 : "");
+      // What the user is typing stays, unless the value itself has changed, as by Back.
+      if (input !== document.activeElement || input.drawn !== value) input.value = input.drawn = value;
     }
   });
 }
