@@ -172,17 +172,29 @@ func (r *run) evaluator(p *preemption.Pod, at time.Duration) (e preemption.Evalu
 	return e
 }
 
-// evaluators returns that of the next retry of a pod. Without a nomination it adds that of its last cycle, because such a pod
-// is not tried again only because time has passed.
-func (r *run) evaluators(p *preemption.Pod) []preemption.Evaluator {
+// A cycle is how a pod is decided at some time. The evaluator's hooks and the cluster both know that time.
+type cycle struct {
+	evaluator preemption.Evaluator
+	cluster   *preemption.Cluster
+}
+
+func (r *run) cycleAt(p *preemption.Pod, at time.Duration) cycle {
+	c := r.Cluster().Clone()
+	c.SetNow(r.world.Now.Add(at))
+	return cycle{r.evaluator(p, at), c}
+}
+
+// cycles returns the next retry of a pod. Without a nomination it adds its last cycle, because such a pod is not tried
+// again only because time has passed.
+func (r *run) cycles(p *preemption.Pod) []cycle {
 	next := r.lastCycle[p.Name]
 	for next <= r.At {
 		next += 5 * time.Minute
 	}
-	list := []preemption.Evaluator{r.evaluator(p, next)}
+	list := []cycle{r.cycleAt(p, next)}
 	isNominee := func(n *preemption.Node) bool { return slices.Contains(r.Cluster().NominatedTo(n.Name), p) }
 	if !slices.ContainsFunc(r.Cluster().Nodes(), isNominee) {
-		list = append(list, r.evaluator(p, r.lastCycle[p.Name]))
+		list = append(list, r.cycleAt(p, r.lastCycle[p.Name]))
 	}
 	return list
 }
@@ -198,8 +210,8 @@ func (r *run) restless(t *testing.T) (names []string) {
 		}
 	}
 	for _, p := range pending[""] {
-		rests := func(e preemption.Evaluator) bool { return r.restsWithSomeSample(t, e, p) }
-		if !slices.ContainsFunc(r.evaluators(p), rests) {
+		rests := func(c cycle) bool { return c.restsWithSomeSample(t, p) }
+		if !slices.ContainsFunc(r.cycles(p), rests) {
 			names = append(names, p.Name)
 		}
 	}
@@ -212,14 +224,14 @@ func (r *run) restless(t *testing.T) (names []string) {
 			continue
 		}
 		slices.SortFunc(rest.Members, func(a, b *preemption.Pod) int { return strings.Compare(a.Name, b.Name) })
-		rests := func(e preemption.Evaluator) bool {
-			plan, err := e.PreemptGroup(t.Context(), r.Cluster(), rest, r.world.Planner)
+		rests := func(c cycle) bool {
+			plan, err := c.evaluator.PreemptGroup(t.Context(), c.cluster, rest, r.world.Planner)
 			if err != nil {
 				t.Fatal(err)
 			}
 			return plan.Outcome != preemption.OutcomeFits && len(plan.Ready)+len(plan.Delete) == 0
 		}
-		if !slices.ContainsFunc(r.evaluators(rest.Members[0]), rests) {
+		if !slices.ContainsFunc(r.cycles(rest.Members[0]), rests) {
 			names = append(names, "gang "+g.Name)
 		}
 	}
@@ -236,12 +248,13 @@ func (r *run) terminatingMembers(g *preemption.Gang) (count int) {
 }
 
 // restsWithSomeSample reports whether a pod may neither start nor evict. A simulation draws one sample, which may be any.
-func (r *run) restsWithSomeSample(t *testing.T, e preemption.Evaluator, p *preemption.Pod) bool {
-	for offset := range r.Cluster().Nodes() {
+func (c cycle) restsWithSomeSample(t *testing.T, p *preemption.Pod) bool {
+	e := c.evaluator
+	for offset := range c.cluster.Nodes() {
 		if s := e.Sampling; s != nil && s.Offset != nil {
 			e.Sampling = &preemption.Sampling{Min: s.Min, TiesOnly: s.TiesOnly, Offset: func(int) int { return offset }}
 		}
-		d, err := e.Preempt(t.Context(), r.Cluster(), p)
+		d, err := e.Preempt(t.Context(), c.cluster, p)
 		if err != nil {
 			t.Fatal(err)
 		}
