@@ -168,7 +168,7 @@ func TestCompiledIsAsRead(t *testing.T) {
 		for range 6 {
 			p := w.Preemptor(w.Known(c))
 			for _, e := range slices.Concat(w.Evaluators(), w.Policies()) {
-				read := world.ReferenceFor(e, c)
+				read := world.ReferenceFor(e, c, p)
 				if !world.LacksReference(e, c) {
 					read.Filters = world.ByPods(e.Filters)
 				}

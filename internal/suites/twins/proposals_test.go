@@ -28,7 +28,7 @@ func TestFiltersThatLeadToBetterVictims(t *testing.T) {
 			e.Orders = []preemption.Order{preemption.LatestStart}
 		}
 		got := world.Decision(decideIn(t.Context(), t, e, c, p), nil)
-		*e = world.ReferenceFor(e, c)
+		*e = world.ReferenceFor(e, c, p)
 		e.Filters = everyNode(nil)
 		if want := world.Decision(decideIn(t.Context(), t, e, c, p), nil); got != want {
 			t.Fatalf("seed %d:\nengine: %s\n  twin: %s", seed, got, want)

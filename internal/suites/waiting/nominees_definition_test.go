@@ -127,7 +127,7 @@ func TestNomineesCountAsIfTheyWereBound(t *testing.T) {
 				x.Pods[i].NodeName = p.NominatedNode
 			}
 		}
-		*x.Evaluator = world.ReferenceFor(x.Evaluator, c)
+		*x.Evaluator = world.ReferenceFor(x.Evaluator, c, x.pending)
 		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted, true})
 		want := must(x.Examine(t.Context(), x.cluster(), x.pending))
 		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted, false})

@@ -139,9 +139,10 @@ func LacksReference(e *preemption.Evaluator, c *preemption.Cluster) bool {
 
 // ReferenceFor returns a copy of an evaluator that searches for the same victims once a test has hidden its filters from
 // the engine. By default a hidden filter counts as a hook, and hooks get a narrower search than the best one.
-func ReferenceFor(e *preemption.Evaluator, c *preemption.Cluster) preemption.Evaluator {
+func ReferenceFor(e *preemption.Evaluator, c *preemption.Cluster, p *preemption.Pod) preemption.Evaluator {
 	reference := *e
-	if !searchesByDefault(c) {
+	isInterested := func(x preemption.Extender) bool { return x.Interested == nil || x.Interested(p) }
+	if !searchesByDefault(c) || slices.ContainsFunc(e.Extenders, isInterested) {
 		return reference
 	}
 
