@@ -3,6 +3,7 @@ package command
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"slices"
@@ -41,7 +42,7 @@ var roots = map[string]runtime.Object{
 func TestSchema(t *testing.T) {
 	definitions := map[string]any{}
 	var kinds []any
-	for _, kind := range sortedKeys(roots) {
+	for _, kind := range slices.Sorted(maps.Keys(roots)) {
 		typ := reflect.TypeOf(roots[kind]).Elem()
 		kinds = append(kinds, map[string]any{"$ref": "#/$defs/" + typ.Name()})
 		describe(typ, definitions)
@@ -181,13 +182,4 @@ func TestFindingsAreDocumented(t *testing.T) {
 			t.Errorf("no case has %s", id)
 		}
 	}
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	var keys []string
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
 }

@@ -3,6 +3,7 @@ package command
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -156,7 +157,7 @@ func TestDocumentedCommands(t *testing.T) {
 	if fromHelp < 15 || len(lines) < fromHelp+10 {
 		t.Errorf("only %d command lines, %d of the help texts", len(lines), fromHelp)
 	}
-	for _, line := range sortedKeys(lines) {
+	for _, line := range slices.Sorted(maps.Keys(lines)) {
 		line, _, _ = strings.Cut(line, " >")
 		code, stdout, stderr := run(nil, shellWords(line)...)
 		if code == ExitError || stdout == "" && line != "explain --all-pending -n team-a -l app=web" {
