@@ -19,9 +19,7 @@ func TestEverNewNodeKeysRace(t *testing.T) {
 	c := gpuCluster(t, s)
 	var all sync.WaitGroup
 	for first := range deciders {
-		all.Add(1)
-		go func() {
-			defer all.Done()
+		all.Go(func() {
 			for i := first; i < keys; i += deciders {
 				want := s.Nodes[i%len(s.Nodes)]
 				p := asking(0, 0)
@@ -33,7 +31,7 @@ func TestEverNewNodeKeysRace(t *testing.T) {
 					return
 				}
 			}
-		}()
+		})
 	}
 	all.Wait()
 	if kept := len(c.topology.domains); kept == 0 || kept > mostNodeKeys {

@@ -30,7 +30,7 @@ func TestOrdersOfAttemptsAgree(t *testing.T) {
 }
 
 func attemptNames(e *Evaluator, c *Cluster, planner Planner) (names []string) {
-	q := &gangQuery{ruleSet: ruleSet{Evaluator: e}, cluster: c, plannerSettings: planner.plan()}
+	q := &gangQuery{Evaluator: e, cluster: c, plannerSettings: planner.plan()}
 	for _, a := range q.attemptsInOrder(true) {
 		names = append(names, a.name)
 	}

@@ -9,5 +9,3 @@ var (
 	podOn     = fixture.PodOn
 	nodeWith  = fixture.NodeWith
 )
-
-func pointer[T any](x T) *T { return &x }

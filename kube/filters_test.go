@@ -115,7 +115,7 @@ func TestUnjudged(t *testing.T) {
 		PodAntiAffinity: &v1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: term},
 	}
 	p.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{{WhenUnsatisfiable: v1.DoNotSchedule}}
-	p.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}}
+	p.Spec.Volumes = []v1.Volume{{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}
 	p.Spec.ResourceClaims = []v1.PodResourceClaim{{Name: "gpu"}}
 	p.Spec.SchedulingGates = []v1.PodSchedulingGate{{Name: "wait"}}
 	want := []string{
@@ -134,7 +134,7 @@ func TestUnjudged(t *testing.T) {
 	p = podOn("", "p", 0)
 	p.Spec.Affinity = &v1.Affinity{PodAntiAffinity: &v1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []v1.WeightedPodAffinityTerm{{Weight: 1}}}}
 	p.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{{WhenUnsatisfiable: v1.ScheduleAnyway}}
-	p.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}}
+	p.Spec.Volumes = []v1.Volume{{EmptyDir: &v1.EmptyDirVolumeSource{}}}
 	if got := kube.Unjudged(p); len(got) > 0 {
 		t.Errorf("Unjudged = %v, want nothing", got)
 	}

@@ -98,22 +98,20 @@ func TestRequests(t *testing.T) {
 func TestPod(t *testing.T) {
 	start := metav1.NewTime(time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC))
 	p := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "shop", Name: "web", UID: "u1", Labels: map[string]string{"app": "web"},
-			OwnerReferences:   []metav1.OwnerReference{{Kind: "Node", Name: "n1"}, {Kind: "ReplicaSet", Name: "web-7d9", Controller: pointer(true)}},
-			DeletionTimestamp: &start, DeletionGracePeriodSeconds: pointer(int64(5)),
-		},
+		Namespace: "shop", Name: "web", UID: "u1", Labels: map[string]string{"app": "web"},
+		OwnerReferences:   []metav1.OwnerReference{{Kind: "Node", Name: "n1"}, {Kind: "ReplicaSet", Name: "web-7d9", Controller: new(true)}},
+		DeletionTimestamp: &start, DeletionGracePeriodSeconds: new(int64(5)),
 		Spec: v1.PodSpec{
 			NodeName:                      "n1",
-			Priority:                      pointer(int32(7)),
-			PreemptionPolicy:              pointer(v1.PreemptNever),
+			Priority:                      new(int32(7)),
+			PreemptionPolicy:              new(v1.PreemptNever),
 			NodeSelector:                  map[string]string{"disk": "ssd"},
 			Tolerations:                   []v1.Toleration{{Key: "k", Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute}},
-			SchedulingGroup:               &v1.PodSchedulingGroup{PodGroupName: pointer("g")},
-			TerminationGracePeriodSeconds: pointer(int64(30)),
+			SchedulingGroup:               &v1.PodSchedulingGroup{PodGroupName: new("g")},
+			TerminationGracePeriodSeconds: new(int64(30)),
 			InitContainers: []v1.Container{
 				{Name: "once", Ports: []v1.ContainerPort{{HostPort: 1}}},
-				{Name: "again", RestartPolicy: pointer(v1.ContainerRestartPolicyOnFailure), Ports: []v1.ContainerPort{{HostPort: 4}}},
+				{Name: "again", RestartPolicy: new(v1.ContainerRestartPolicyOnFailure), Ports: []v1.ContainerPort{{HostPort: 4}}},
 				sidecar(v1.Container{Name: "proxy", Ports: []v1.ContainerPort{{HostPort: 2, Protocol: v1.ProtocolUDP}}}),
 			},
 			Containers: []v1.Container{{Name: "main", Ports: []v1.ContainerPort{{ContainerPort: 80}, {HostPort: 3, HostIP: "10.0.0.1"}}}},
@@ -178,12 +176,12 @@ func TestTermination(t *testing.T) {
 // A grace period that a Duration cannot hold does not wrap around.
 func TestGracePeriodIsBounded(t *testing.T) {
 	p := podOn("n1", "p", 0)
-	p.Spec.TerminationGracePeriodSeconds = pointer(int64(1) << 62)
+	p.Spec.TerminationGracePeriodSeconds = new(int64(1) << 62)
 	got, err := kube.Pod(p, nil)
 	if err != nil || got.GracePeriod < 200*365*24*time.Hour {
 		t.Errorf("grace period %v, %v", got.GracePeriod, err)
 	}
-	p.Spec.TerminationGracePeriodSeconds = pointer(int64(-1))
+	p.Spec.TerminationGracePeriodSeconds = new(int64(-1))
 	if got, err := kube.Pod(p, nil); err != nil || got.GracePeriod < 0 {
 		t.Errorf("a negative grace period gives %+v, %v", got, err)
 	}

@@ -6,7 +6,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -14,12 +13,12 @@ import (
 )
 
 func TestQueuesOfPods(t *testing.T) {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}}
+	node := &v1.Node{Name: "n"}
 	pod := func(name string, labels map[string]string, cpu string) *v1.Pod {
 		requests := v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu)}
 		return &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "d", Name: name, Labels: labels},
-			Spec:       v1.PodSpec{NodeName: "n", Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: requests}}}},
+			Namespace: "d", Name: name, Labels: labels,
+			Spec: v1.PodSpec{NodeName: "n", Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: requests}}}},
 		}
 	}
 	objects := kube.Objects{

@@ -112,8 +112,8 @@ func TestConstraints(t *testing.T) {
 	p.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{
 		{TopologyKey: "host", MaxSkew: 1, WhenUnsatisfiable: v1.ScheduleAnyway},
 		{
-			TopologyKey: "zone", MaxSkew: 2, WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: web, MatchLabelKeys: []string{"rev"}, MinDomains: pointer[int32](3),
-			NodeAffinityPolicy: pointer(v1.NodeInclusionPolicyIgnore), NodeTaintsPolicy: pointer(v1.NodeInclusionPolicyHonor),
+			TopologyKey: "zone", MaxSkew: 2, WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: web, MatchLabelKeys: []string{"rev"}, MinDomains: new(int32(3)),
+			NodeAffinityPolicy: new(v1.NodeInclusionPolicyIgnore), NodeTaintsPolicy: new(v1.NodeInclusionPolicyHonor),
 		},
 	}
 	selector := &preemption.Selector{MatchLabels: web.MatchLabels}
@@ -176,7 +176,7 @@ func TestTrackerFollowsNamespaces(t *testing.T) {
 		t.Fatal(err)
 	}
 	namespace := func(name, team string) *v1.Namespace {
-		return &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"team": team}}}
+		return &v1.Namespace{Name: name, Labels: map[string]string{"team": team}}
 	}
 	tracker.OnAdd(namespace("shop", "a"), false)
 	tracker.OnAdd(namespace("gone", "a"), false)
@@ -198,12 +198,12 @@ func TestAvailabilityDuringRollout(t *testing.T) {
 	for _, hash := range []string{"old", "old", "old", "new"} {
 		p := podOn("n", "p", 0)
 		p.Labels = map[string]string{"pod-template-hash": hash}
-		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web-" + hash, UID: types.UID(hash), Controller: pointer(true)}}
+		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web-" + hash, UID: types.UID(hash), Controller: new(true)}}
 		pods = append(pods, p)
 	}
 	b := &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}, MaxUnavailable: pointer(intstr.FromInt32(1))},
+		Namespace: "default", Name: "web",
+		Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}, MaxUnavailable: new(intstr.FromInt32(1))},
 	}
 	for want, scales := range map[int]map[string]int32{3: {"web": 3, "web-old": 3, "web-new": 1}, 4: {"web-old": 3, "web-new": 1}} {
 		a, err := kube.Availability(b, pods, func(_ string, owner metav1.OwnerReference) (int32, error) {

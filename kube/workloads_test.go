@@ -43,8 +43,8 @@ func TestAPDBWithAnInvalidSelectorCoversNoPod(t *testing.T) {
 				l.node(4, billing)
 				term := metav1.LabelSelectorRequirement{Key: "app", Operator: metav1.LabelSelectorOpNotIn, Values: []string{value}}
 				l.budget(&policyv1.PodDisruptionBudget{
-					ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "old"},
-					Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{term}}},
+					Namespace: "default", Name: "old",
+					Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{term}}},
 				})
 				prepare(l)
 				l.withCluster(func(c *preemption.Cluster) {

@@ -46,7 +46,7 @@ func TestCheckGangFindsFaults(t *testing.T) {
 		m := &preemption.Pod{Name: "m", Queue: "a", Priority: 5, Requests: gpus(x.gpus)}
 		r := &preemption.GangResult{Gang: &preemption.Gang{Priority: 5, Members: []*preemption.Pod{m}}, Outcome: preemption.OutcomePreempt,
 			Exact: true, Assignments: []preemption.Assignment{{Pod: m, Node: node}}}
-		for _, name := range strings.Fields(x.victims) {
+		for name := range strings.FieldsSeq(x.victims) {
 			r.Victims = append(r.Victims, preemption.NewPodVictim(pods[name], node))
 		}
 		err := preemptiontest.CheckGang(c, r, preemptiontest.Settings{Most: 7})

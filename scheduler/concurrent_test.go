@@ -18,7 +18,7 @@ import (
 // preemptors at a time, and decides as it does for one after another.
 func TestConcurrentDecisions(t *testing.T) {
 	for seed := range 10 {
-		w := &world{Rand: rand.New(rand.NewPCG(uint64(seed), 3)), flavour: flavour{affinity: true, antiAffinity: true, spread: true}}
+		w := &world{Rand: rand.New(rand.NewPCG(uint64(seed), 3)), affinity: true, antiAffinity: true, spread: true}
 		objects, first := w.cluster()
 		state, err := objects.State(preemption.Release137)
 		if err != nil {

@@ -34,8 +34,8 @@ var (
 	apps       = []string{"a", "b", "c"}
 	zones      = []string{"east", "west"}
 	namespaces = []*v1.Namespace{
-		{ObjectMeta: metav1.ObjectMeta{Name: "default", Labels: map[string]string{"team": "one"}}},
-		{ObjectMeta: metav1.ObjectMeta{Name: "other", Labels: map[string]string{"team": "two"}}},
+		{Name: "default", Labels: map[string]string{"team": "one"}},
+		{Name: "other", Labels: map[string]string{"team": "two"}},
 	}
 )
 
@@ -50,8 +50,8 @@ func (w *world) cluster() (*kube.Objects, *v1.Pod) {
 	for i := range nodes {
 		name := fmt.Sprintf("n%d", i)
 		n := &v1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1.LabelHostname: name, "zone": w.one(zones...)}},
-			Status:     v1.NodeStatus{Allocatable: list("4", "10")},
+			Name: name, Labels: map[string]string{v1.LabelHostname: name, "zone": w.one(zones...)},
+			Status: v1.NodeStatus{Allocatable: list("4", "10")},
 		}
 		if w.chance(8) {
 			n.Spec.Taints = []v1.Taint{{Key: "k", Effect: v1.TaintEffectNoSchedule}}
@@ -66,7 +66,7 @@ func (w *world) cluster() (*kube.Objects, *v1.Pod) {
 	}
 	if w.groups {
 		for _, name := range []string{"g0", "g1"} {
-			g := &schedulingv1beta1.PodGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID(name)}}
+			g := &schedulingv1beta1.PodGroup{Namespace: "default", Name: name, UID: types.UID(name)}
 			priority := int32(w.IntN(4))
 			g.Spec.Priority = &priority
 			g.Spec.DisruptionMode = &schedulingv1beta1.DisruptionMode{All: &schedulingv1beta1.AllDisruptionMode{}}
@@ -106,9 +106,9 @@ func (w *world) cluster() (*kube.Objects, *v1.Pod) {
 	}
 	for i := range w.IntN(2) {
 		o.PodDisruptionBudgets = append(o.PodDisruptionBudgets, &policyv1.PodDisruptionBudget{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprintf("b%d", i)},
-			Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": w.one(apps...)}}},
-			Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: int32(w.IntN(3) - 1)},
+			Namespace: "default", Name: fmt.Sprintf("b%d", i),
+			Spec:   policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": w.one(apps...)}}},
+			Status: policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: int32(w.IntN(3) - 1)},
 		})
 	}
 	preemptor := w.pod("preemptor", int32(2+w.IntN(4)))
@@ -127,10 +127,8 @@ func list(cpu, pods string) v1.ResourceList {
 func (w *world) pod(name string, priority int32) *v1.Pod {
 	w.start = w.start.Add(time.Duration(1+w.IntN(100)) * time.Minute) // no two alike
 	p := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "default", Name: name, UID: types.UID("uid-" + name),
-			Labels: map[string]string{"app": w.one(apps...)},
-		},
+		Namespace: "default", Name: name, UID: types.UID("uid-" + name),
+		Labels: map[string]string{"app": w.one(apps...)},
 		Spec: v1.PodSpec{
 			Priority: &priority,
 			Containers: []v1.Container{{Name: "main", Resources: v1.ResourceRequirements{

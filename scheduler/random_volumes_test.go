@@ -5,7 +5,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption/scheduler"
 )
@@ -24,8 +23,8 @@ func (w *world) makeStorage(nodes []*v1.Node) {
 	const driver = "csi.example.com"
 	later := storagev1.VolumeBindingWaitForFirstConsumer
 	w.storage.StorageClasses = []*storagev1.StorageClass{
-		{ObjectMeta: metav1.ObjectMeta{Name: "bound"}, Provisioner: driver},
-		{ObjectMeta: metav1.ObjectMeta{Name: "later"}, Provisioner: driver, VolumeBindingMode: &later},
+		{Name: "bound", Provisioner: driver},
+		{Name: "later", Provisioner: driver, VolumeBindingMode: &later},
 	}
 	for _, n := range nodes {
 		if zone, ok := n.Labels["zone"]; ok {
@@ -36,7 +35,7 @@ func (w *world) makeStorage(nodes []*v1.Node) {
 		}
 		places := int32(1 + w.IntN(3))
 		w.storage.CSINodes = append(w.storage.CSINodes, &storagev1.CSINode{
-			ObjectMeta: metav1.ObjectMeta{Name: n.Name},
+			Name: n.Name,
 			Spec: storagev1.CSINodeSpec{Drivers: []storagev1.CSINodeDriver{
 				{Name: driver, NodeID: n.Name, Allocatable: &storagev1.VolumeNodeResources{Count: &places}},
 			}},
@@ -47,8 +46,8 @@ func (w *world) makeStorage(nodes []*v1.Node) {
 			name, class := fmt.Sprintf("c%d", i), "bound"
 			mode := v1.PersistentVolumeAccessMode(w.one(string(v1.ReadWriteOnce), string(v1.ReadWriteMany), string(v1.ReadWriteOncePod)))
 			claim := &v1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{Namespace: space.Name, Name: name},
-				Spec:       v1.PersistentVolumeClaimSpec{StorageClassName: &class, AccessModes: []v1.PersistentVolumeAccessMode{mode}},
+				Namespace: space.Name, Name: name,
+				Spec: v1.PersistentVolumeClaimSpec{StorageClassName: &class, AccessModes: []v1.PersistentVolumeAccessMode{mode}},
 			}
 			w.storage.PersistentVolumeClaims = append(w.storage.PersistentVolumeClaims, claim)
 			if w.chance(15) {
@@ -59,7 +58,7 @@ func (w *world) makeStorage(nodes []*v1.Node) {
 			claim.Spec.VolumeName = space.Name + "-" + name
 			claim.Status.Phase = v1.ClaimBound
 			volume := &v1.PersistentVolume{
-				ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName},
+				Name: claim.Spec.VolumeName,
 				Spec: v1.PersistentVolumeSpec{
 					StorageClassName:       class,
 					AccessModes:            claim.Spec.AccessModes,
@@ -78,7 +77,7 @@ func (w *world) makeStorage(nodes []*v1.Node) {
 			w.storage.PersistentVolumes = append(w.storage.PersistentVolumes, volume)
 			if w.chance(20) {
 				w.storage.VolumeAttachments = append(w.storage.VolumeAttachments, &storagev1.VolumeAttachment{
-					ObjectMeta: metav1.ObjectMeta{Name: "attached-" + volume.Name},
+					Name: "attached-" + volume.Name,
 					Spec: storagev1.VolumeAttachmentSpec{
 						NodeName: nodes[w.IntN(len(nodes))].Name, Attacher: driver,
 						Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: &volume.Name},
@@ -99,8 +98,7 @@ func (w *world) mount(p *v1.Pod) {
 	case 0:
 		withClaim(p, "nosuch")
 	case 1, 2:
-		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "disk", VolumeSource: v1.VolumeSource{
-			GCEPersistentDisk: &v1.GCEPersistentDiskVolumeSource{PDName: "disk", ReadOnly: w.chance(50)},
-		}})
+		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "disk",
+			GCEPersistentDisk: &v1.GCEPersistentDiskVolumeSource{PDName: "disk", ReadOnly: w.chance(50)}})
 	}
 }

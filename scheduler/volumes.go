@@ -98,7 +98,7 @@ func (p *Profile) provision(claim *v1.PersistentVolumeClaim, node *v1.Node) (*v1
 	if class == nil || class.Provisioner == volume.NotSupportedProvisioner {
 		return nil, nil
 	}
-	pv := &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pvc~" + claim.Namespace + "~" + claim.Name}}
+	pv := &v1.PersistentVolume{Name: "pvc~" + claim.Namespace + "~" + claim.Name}
 	pv.Spec.StorageClassName, pv.Spec.AccessModes = class.Name, claim.Spec.AccessModes
 	pv.Spec.CSI = &v1.CSIPersistentVolumeSource{Driver: class.Provisioner, VolumeHandle: pv.Name}
 	topologies := class.AllowedTopologies

@@ -83,10 +83,9 @@ func newGangSideBySide(tb testing.TB, shape workload.Shape, members int) *gangSi
 	s.ours = &preemption.Gang{Namespace: "ns-0", Name: "training", Priority: 1_000_000}
 	for i := range members {
 		name := fmt.Sprintf("worker-%d", i)
-		m := golden.GangMember{Pod: golden.Pod{
+		m := golden.GangMember{
 			Namespace: "ns-0", Name: name, UID: name, Priority: 1_000_000, Group: "training",
-			Requests: golden.Resources{"cpu": 8000, "memory": 16 << 30},
-		}}
+			Requests: golden.Resources{"cpu": 8000, "memory": 16 << 30}}
 		p, err := replay.Pod(&m.Pod)
 		if err != nil {
 			tb.Fatal(err)

@@ -2,7 +2,6 @@ package judge
 
 import (
 	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/kubernetes/pkg/features"
@@ -21,7 +20,7 @@ func setGates(groups bool) error {
 
 func podGroup(g *golden.PodGroup) *schedulingv1beta1.PodGroup {
 	pg := &schedulingv1beta1.PodGroup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: g.Name, UID: types.UID("podgroup/" + g.Name)},
+		Namespace: g.Namespace, Name: g.Name, UID: types.UID("podgroup/" + g.Name),
 		Spec: schedulingv1beta1.PodGroupSpec{
 			Priority:                    &g.Priority,
 			ParentCompositePodGroupName: named(g.Parent),

@@ -18,9 +18,9 @@ func Budgets(c *golden.Case) []*policy.PodDisruptionBudget {
 
 func budget(b *golden.PDB) *policy.PodDisruptionBudget {
 	pdb := &policy.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.Namespace, Name: b.Name},
-		Spec:       policy.PodDisruptionBudgetSpec{Selector: selector(b.Selector)},
-		Status:     policy.PodDisruptionBudgetStatus{DisruptionsAllowed: b.Allowed},
+		Namespace: b.Namespace, Name: b.Name,
+		Spec:   policy.PodDisruptionBudgetSpec{Selector: selector(b.Selector)},
+		Status: policy.PodDisruptionBudgetStatus{DisruptionsAllowed: b.Allowed},
 	}
 	if len(b.DisruptedPods) > 0 {
 		pdb.Status.DisruptedPods = map[string]metav1.Time{}

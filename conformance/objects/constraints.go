@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/informers"
 
 	"example.com/preemption/internal/testkit/golden"
@@ -31,7 +30,7 @@ func constrain(spec *v1.PodSpec, p *golden.Pod) {
 func AddNamespaces(factory informers.SharedInformerFactory, c *golden.Case) error {
 	store := factory.Core().V1().Namespaces().Informer().GetStore()
 	for _, n := range c.Namespaces {
-		if err := store.Add(&v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels}}); err != nil {
+		if err := store.Add(&v1.Namespace{Name: n.Name, Labels: n.Labels}); err != nil {
 			return err
 		}
 	}

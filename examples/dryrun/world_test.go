@@ -94,7 +94,7 @@ func (w *world) create(like preemption.Pod) *realPod {
 	w.created++
 	w.lastChange = w.now
 	name := fmt.Sprint(like.Labels["app"], "-", w.created)
-	p := &realPod{Pod: preemption.Pod{Name: name, UID: name, Priority: like.Priority, Labels: like.Labels, Requests: like.Requests}}
+	p := &realPod{Name: name, UID: name, Priority: like.Priority, Labels: like.Labels, Requests: like.Requests}
 	w.pods = append(w.pods, p)
 	return p
 }

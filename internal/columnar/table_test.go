@@ -251,11 +251,9 @@ func TestRowsThatWaitDoNotMatter(t *testing.T) {
 				q := &queries[i]
 				*q = Query{Priority: int32(1 + r.IntN(3)), Demands: []Demand{{1, int64(5 + r.IntN(20))}, {2, int64(1 + r.IntN(20))}, {Seat, 1}}}
 				q.Policy.Respect, q.Policy.Exact = r.IntN(4) == 0, r.IntN(4) == 0
-				both.Add(1)
-				go func() {
-					defer both.Done()
+				both.Go(func() {
 					best[i], scores[i] = tab.Search(q, &reused[i])
-				}()
+				})
 			}
 			both.Wait()
 			for i := range queries {

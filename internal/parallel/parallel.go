@@ -26,9 +26,7 @@ func ForEach(ctx context.Context, n, workers int, f func(i int)) error {
 		wg       sync.WaitGroup
 	)
 	for range workers {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			defer func() {
 				if x := recover(); x != nil {
 					panicked.CompareAndSwap(nil, &x)
@@ -41,7 +39,7 @@ func ForEach(ctx context.Context, n, workers int, f func(i int)) error {
 				}
 				f(i)
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	if x := panicked.Load(); x != nil {

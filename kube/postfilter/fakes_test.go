@@ -59,7 +59,7 @@ func fullNode(name string, priorities ...int32) *nodeInfo {
 }
 
 func (n *nodeInfo) String() string               { return n.name }
-func (n *nodeInfo) Node() *v1.Node               { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: n.name}} }
+func (n *nodeInfo) Node() *v1.Node               { return &v1.Node{Name: n.name} }
 func (n *nodeInfo) GetPods() []fwk.PodInfo       { return n.pods }
 func (n *nodeInfo) GetAllocatable() fwk.Resource { return cpu{amount: n.size} }
 func (n *nodeInfo) GetRequested() fwk.Resource   { return cpu{amount: int64(len(n.pods))} }

@@ -90,10 +90,10 @@ func TestNarrowKeepsToTheSample(t *testing.T) {
 // The first node is the cheapest, so the search itself tries no other.
 func TestNarrowNoticesInfeasibleNodesThatAreNotCheap(t *testing.T) {
 	nodes := []fwk.NodeInfo{fullNode("a", 1)}
-	for _, name := range strings.Fields("b c d e f behind") {
+	for name := range strings.FieldsSeq("b c d e f behind") {
 		nodes = append(nodes, fullNode(name, 5))
 	}
-	volumes := []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}}
+	volumes := []v1.Volume{{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}
 	for _, tc := range []struct {
 		name, infeasible string
 		volumes          []v1.Volume

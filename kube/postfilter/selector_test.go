@@ -103,13 +103,11 @@ func TestSelectorSeesAChangedPDB(t *testing.T) {
 		}
 		var workers sync.WaitGroup
 		for range 16 {
-			workers.Add(1)
-			go func() {
-				defer workers.Done()
+			workers.Go(func() {
 				if got := selected(t, s, newPod("urgent", 10), fullNode("a", 1, 2), pdb); got != want {
 					t.Errorf("the PDB allows %d, and the answer is %s, want %s", allowed, got, want)
 				}
-			}()
+			})
 		}
 		workers.Wait()
 	}
@@ -127,8 +125,8 @@ func TestPodThatResizesDoesNotEvictItself(t *testing.T) {
 func TestRefusalNamesOnlyThePDBsOfThePreemptorsNamespace(t *testing.T) {
 	s := &postfilter.Selector{Handle: handle{}, Budgets: preemption.BudgetsRespected}
 	pdb := &policy.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "payroll", Name: "salaries"},
-		Spec:       policy.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"name": "a1"}}},
+		Namespace: "payroll", Name: "salaries",
+		Spec: policy.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"name": "a1"}}},
 	}
 	for namespace, want := range map[string]string{
 		"payroll": "Unschedulable: Victims are protected by disruption budget payroll/salaries",

@@ -36,7 +36,7 @@ func budget(minAvailable, maxUnavailable string) *policyv1.PodDisruptionBudget {
 		return &x
 	}
 	return &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web"},
+		Namespace: "default", Name: "web",
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			Selector:       &metav1.LabelSelector{},
 			MinAvailable:   amount(minAvailable),

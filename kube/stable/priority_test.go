@@ -12,7 +12,7 @@ import (
 )
 
 func TestPodWithAClassAndNoPriority(t *testing.T) {
-	classes := stable.NewPriorityClasses([]*schedulingv1.PriorityClass{{ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 1000}})
+	classes := stable.NewPriorityClasses([]*schedulingv1.PriorityClass{{Name: "high", Value: 1000}})
 	created := metav1.Unix(1, 0)
 	stored := metav1.ObjectMeta{UID: "u", ResourceVersion: "7", CreationTimestamp: created}
 	for _, c := range []struct {

@@ -42,8 +42,8 @@ func newBurst(t testing.TB, nodes, allowed int) *burst {
 // both of which kube-scheduler 1.34 overlooks.
 func (b *burst) syncStatus(healthy int) {
 	b.pdb = &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+		Namespace: "default", Name: "web",
+		Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
 		Status: policyv1.PodDisruptionBudgetStatus{ExpectedPods: int32(len(b.pods)), DesiredHealthy: b.desired,
 			CurrentHealthy: int32(healthy), DisruptionsAllowed: max(0, int32(healthy)-b.desired)},
 	}

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube/stable"
@@ -129,7 +128,7 @@ func TestFollow(t *testing.T) {
 	if tracker.Err() == nil {
 		t.Error("the unknown queue is not reported")
 	}
-	tracker.OnAdd(&v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "ads"}}, false)
+	tracker.OnAdd(&v1.ConfigMap{Name: "ads"}, false)
 	if pending := tracker.Pending(v1.DefaultSchedulerName); len(pending) != 1 || tracker.Err() != nil {
 		t.Errorf("pending %v, %v; want the job", pending, tracker.Err())
 	}

@@ -6,7 +6,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube/stable"
@@ -54,7 +53,7 @@ func TestRefusedPodIsTakenInOnceItsCauseIsGone(t *testing.T) {
 				return c.SetQueue(&preemption.Queue{Name: o.Name, Parent: o.Data["parent"]})
 			}, func(c *preemption.Cluster, _, name string) error { return c.RemoveQueue(name) })
 			addQueue := func(name, parent string) {
-				tracker.OnAdd(&v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{"parent": parent}}, false)
+				tracker.OnAdd(&v1.ConfigMap{Name: name, Data: map[string]string{"parent": parent}}, false)
 			}
 			tracker.SetQueueOf(stable.QueueByLabel("queue", "lab"))
 			addQueue("ads", "")
@@ -81,6 +80,6 @@ func BenchmarkPriorityClassEvent(b *testing.B) {
 		tracker.OnAdd(podOn("", fmt.Sprint("pod-", i), 0), false)
 	}
 	for b.Loop() {
-		tracker.OnAdd(&schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}}, false)
+		tracker.OnAdd(&schedulingv1.PriorityClass{Name: "high"}, false)
 	}
 }

@@ -97,9 +97,9 @@ func imitationOf(t *testing.T, objects ...metav1.Object) *stable.Tracker {
 
 func TestForgetUndoesAnEviction(t *testing.T) {
 	budget := &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
-		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 2},
+		Namespace: "default", Name: "all",
+		Spec:   policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+		Status: policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 2},
 	}
 	tracker := imitationOf(t, nodeWith("n", "cpu", "2", "pods", "9"), budget,
 		podOn("n", "a", 0, "cpu", "1"), podOn("n", "b", 0, "cpu", "1"), podOn("", "urgent", 9, "cpu", "2"))
@@ -108,7 +108,7 @@ func TestForgetUndoesAnEviction(t *testing.T) {
 	// These events say nothing new about the pods or the PDB.
 	tracker.OnUpdate(budget, budget)
 	tracker.OnUpdate(nil, nodeWith("n", "cpu", "3", "pods", "9"))
-	tracker.OnAdd(&schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}}, false)
+	tracker.OnAdd(&schedulingv1.PriorityClass{Name: "high"}, false)
 	tracker.Do(func(c *preemption.Cluster) {
 		a, b, pdb := c.Pod("default", "a"), c.Pod("default", "b"), c.DisruptionBudgets()[0]
 		if a.Termination != preemption.TerminatingByPreemption || b.Termination != preemption.NotTerminating {
@@ -123,9 +123,9 @@ func TestForgetUndoesAnEviction(t *testing.T) {
 func TestForgetRefundsManyPodsAtOnce(t *testing.T) {
 	const pods = 300
 	tracker := imitationOf(t, nodeWith("n", "cpu", "300", "pods", "999"), podOn("", "urgent", 9, "cpu", "300"), &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
-		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 10, DisruptedPods: map[string]metav1.Time{"drained": {}}},
+		Namespace: "default", Name: "all",
+		Spec:   policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+		Status: policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 10, DisruptedPods: map[string]metav1.Time{"drained": {}}},
 	})
 	for i := range pods {
 		tracker.OnAdd(podOn("n", fmt.Sprint("worker-", i), 0, "cpu", "1"), false)
@@ -187,9 +187,9 @@ func TestADeletedNomineeLosesItsRoom(t *testing.T) {
 }
 
 func TestTheFirstOfEqualDefaultClassesHolds(t *testing.T) {
-	tracker := trackerOf(t, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "new"}}, &schedulingv1.PriorityClass{GlobalDefault: true})
+	tracker := trackerOf(t, &v1.Pod{Name: "new"}, &schedulingv1.PriorityClass{GlobalDefault: true})
 	for i := range 50 {
-		tracker.OnAdd(&schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i)}, GlobalDefault: true, PreemptionPolicy: new(v1.PreemptNever)}, false)
+		tracker.OnAdd(&schedulingv1.PriorityClass{Name: fmt.Sprint(i), GlobalDefault: true, PreemptionPolicy: new(v1.PreemptNever)}, false)
 		if tracker.Pending(v1.DefaultSchedulerName)[0].PreemptionPolicy == preemption.PreemptNever {
 			t.Fatalf("the pod has the policy of one of the %d later classes", i+1)
 		}

@@ -5,7 +5,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	fwk "k8s.io/kube-scheduler/framework"
 
 	"example.com/preemption/scheduler/internal/dra"
@@ -39,7 +38,7 @@ func (p *plugin) Reserve(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod,
 
 // chooseWithout repeats the filtering of DynamicResources for one node, while some devices count as taken.
 func (p *plugin) chooseWithout(ctx context.Context, cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInfo, kept []device) error {
-	claim := &resourcev1.ResourceClaim{ObjectMeta: metav1.ObjectMeta{Name: inMemoryClaim, UID: Name}}
+	claim := &resourcev1.ResourceClaim{Name: inMemoryClaim, UID: Name}
 	claim.Status.Allocation = &resourcev1.AllocationResult{}
 	for _, d := range kept {
 		claim.Status.Allocation.Devices.Results = append(claim.Status.Allocation.Devices.Results, *d)

@@ -117,7 +117,7 @@ func ourPlacing(c *golden.Case, r preemption.Release) (placing, error) {
 	if err != nil {
 		return placing{}, err
 	}
-	p := placing{Answer: golden.Answer{Outcome: result.Outcome.String(), PDBViolations: int64(result.Violations)}}
+	p := placing{Outcome: result.Outcome.String(), PDBViolations: int64(result.Violations)}
 	for _, v := range result.Victims {
 		for _, x := range v.Pods {
 			p.Victims = append(p.Victims, x.Namespace+"/"+x.Name)

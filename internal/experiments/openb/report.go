@@ -266,7 +266,7 @@ func chart(b *strings.Builder, lines []line) {
 func indent(text string, width int) string {
 	var b strings.Builder
 	column := 0
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if column > 0 && column+1+len(word) > width {
 			b.WriteByte('\n')
 			column = 0

@@ -46,7 +46,7 @@ func shareFairly(ctx context.Context, source trace.Source, count int) ([]*preemp
 	all := preemption.Resources{trace.GPU: capacity}
 	var queues []fairshare.Queue
 	for i, weight := range weights {
-		queues = append(queues, fairshare.Queue{Queue: preemption.Queue{Name: rivals[i]}, Weight: weight, Demand: all})
+		queues = append(queues, fairshare.Queue{Name: rivals[i], Weight: weight, Demand: all})
 	}
 	if state.Queues, err = fairshare.Divide(all, queues); err != nil {
 		return nil, nil, err

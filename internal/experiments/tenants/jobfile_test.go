@@ -40,8 +40,8 @@ func inUTF16(text string, order binary.AppendByteOrder) string {
 
 func TestSpreadsheetsGiveTheSameJobs(t *testing.T) {
 	want := []submission{
-		{name: "row 2", shape: shape{team: "ads", priority: 5, gpus: 16_000}, at: time.Unix(60, 0), duration: time.Hour},
-		{name: "row 3", shape: shape{team: "007", priority: -1, gpus: 500}, at: time.Unix(90, 0), duration: 1500 * time.Millisecond},
+		{name: "row 2", team: "ads", priority: 5, gpus: 16_000, at: time.Unix(60, 0), duration: time.Hour},
+		{name: "row 3", team: "007", priority: -1, gpus: 500, at: time.Unix(90, 0), duration: 1500 * time.Millisecond},
 	}
 	replace := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(cleanFile) }
 	for name, file := range map[string]string{

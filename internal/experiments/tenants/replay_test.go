@@ -90,8 +90,8 @@ func checkHopelessJobs(t *testing.T, p *replay) (count int) {
 // owner evicts it, waits a minute for it to stop, and runs for 11 minutes.
 func TestTallyOfOneEviction(t *testing.T) {
 	w, err := fileWorkload(&jobFile{jobs: []submission{
-		{shape: shape{team: "web", gpus: 16 * wholeGPU}, name: "gang", at: trace.Epoch, duration: 2 * time.Hour},
-		{shape: shape{team: "ads", gpus: 8 * wholeGPU}, name: "owner", at: trace.Epoch.Add(91 * time.Minute), duration: 10 * time.Minute},
+		{team: "web", gpus: 16 * wholeGPU, name: "gang", at: trace.Epoch, duration: 2 * time.Hour},
+		{team: "ads", gpus: 8 * wholeGPU, name: "owner", at: trace.Epoch.Add(91 * time.Minute), duration: 10 * time.Minute},
 	}}, 2, 0)
 	check(t, err)
 	w.checkpoint = time.Hour

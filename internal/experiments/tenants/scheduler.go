@@ -29,7 +29,7 @@ type scheduler struct {
 }
 
 func newScheduler(r recipe, c *preemption.Cluster) scheduler {
-	return scheduler{recipe: r, state: state{cluster: c, lowest: map[string]int32{}}, nextPlan: map[shape]time.Time{}}
+	return scheduler{recipe: r, cluster: c, lowest: map[string]int32{}, nextPlan: map[shape]time.Time{}}
 }
 
 // cycle tries each pending job once. The caller sorts them by priority, and then by their wait.

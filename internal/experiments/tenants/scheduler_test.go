@@ -177,7 +177,7 @@ func TestRefusalsAreCheap(t *testing.T) {
 func TestGangsGetAllTheirGPUs(t *testing.T) {
 	for gpus, want := range map[int64][]int64{8: {8}, 9: {4, 5}, 12: {6, 6}, 23: {7, 8, 8}} {
 		var got []int64
-		for _, p := range newJob(submission{shape: shape{gpus: gpus * wholeGPU}}, time.Hour).pods {
+		for _, p := range newJob(submission{gpus: gpus * wholeGPU}, time.Hour).pods {
 			got = append(got, p.Requests[trace.GPU]/wholeGPU)
 		}
 		if !slices.Equal(got, want) {

@@ -186,8 +186,7 @@ func isFilled(cell string) bool { return strings.TrimSpace(cell) != "" }
 func (t *table) next() error {
 	for {
 		row, err := t.rows.Read()
-		var syntax *csv.ParseError
-		if errors.As(err, &syntax) {
+		if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
 			return fmt.Errorf("line %d, column %d: %w; put the cell in quotes, and double the quotes inside it",
 				t.headerLine+syntax.StartLine, len(row)+1, syntax.Err)
 		}

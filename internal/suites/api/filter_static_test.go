@@ -215,14 +215,12 @@ func TestKeptAnswersAtOnce(t *testing.T) {
 		}
 		var all sync.WaitGroup
 		for j := range 8 {
-			all.Add(1)
-			go func() {
-				defer all.Done()
+			all.Go(func() {
 				p := &preemption.Pod{Name: "new", Labels: map[string]string{"like": fmt.Sprint(j % 3)}}
 				if r, err := evaluator.Preempt(t.Context(), c, p); err != nil || r.Node != c.Nodes()[i] {
 					t.Errorf("%v, %v, want %s", r, err, yes.Name)
 				}
-			}()
+			})
 		}
 		all.Wait()
 		if err := c.UpdateNode(nodes[i]); err != nil {

@@ -33,7 +33,7 @@ func TestPatternsOfStagesMatchFiles(t *testing.T) {
 	// In the globs of git, only two stars match across folders.
 	toRegexp := strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`)
 	for _, stage := range stages {
-		for _, pattern := range strings.Fields(strings.ReplaceAll(stage[2], "'", "")) {
+		for pattern := range strings.FieldsSeq(strings.ReplaceAll(stage[2], "'", "")) {
 			glob := regexp.MustCompile("^" + toRegexp.Replace(regexp.QuoteMeta(pattern)) + "$")
 			if !slices.ContainsFunc(files, glob.MatchString) {
 				t.Errorf("no file matches the pattern %s of the stage %s", pattern, stage[1])

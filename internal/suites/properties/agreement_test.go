@@ -78,8 +78,7 @@ func needDecision(t *rapid.T, e *preemption.Evaluator, err error) {
 func failures(x *preemption.Examination, err error) map[string]bool {
 	failed := make(map[string]bool)
 	note := func(err error) {
-		var step *preemption.StepError
-		if errors.As(err, &step) {
+		if step, ok := errors.AsType[*preemption.StepError](err); ok {
 			failed[step.Node] = true
 		}
 	}

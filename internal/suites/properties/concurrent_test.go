@@ -45,11 +45,9 @@ func TestConcurrentQueriesProperty(t *testing.T) {
 		}
 		var wg sync.WaitGroup
 		for i := range together {
-			wg.Add(1)
-			go func() {
-				defer wg.Done()
+			wg.Go(func() {
 				together[i] = query(i)
-			}()
+			})
 		}
 		wg.Wait()
 		if diff := cmp.Diff(alone, together); diff != "" {

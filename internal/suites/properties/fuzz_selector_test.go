@@ -34,7 +34,7 @@ func FuzzSelector(f *testing.F) {
 			s.MatchExpressions = []preemption.Requirement{r}
 		}
 		set := map[string]string{}
-		for _, pair := range strings.Split(labels, ",") {
+		for pair := range strings.SplitSeq(labels, ",") {
 			k, v, _ := strings.Cut(pair, "=")
 			set[k] = v
 		}

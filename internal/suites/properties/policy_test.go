@@ -291,7 +291,7 @@ func TestGangCountsATerminatingVictimExactly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := (twin{Case: naive.Case{ClusterState: c.State()}}).exactly(r.Victims); len(r.Victims) != 1 || r.Violations != want {
+	if want := (twin{ClusterState: c.State()}).exactly(r.Victims); len(r.Victims) != 1 || r.Violations != want {
 		t.Errorf("%v: %d violations, want one victim and %d", r.Victims, r.Violations, want)
 	}
 }

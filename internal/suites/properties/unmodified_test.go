@@ -125,7 +125,7 @@ func deepCopy(s naive.Case) naive.Case {
 		}
 		return pods[p]
 	}
-	out := naive.Case{ClusterState: preemption.ClusterState{Release: s.Release, AsKubeScheduler: s.AsKubeScheduler}, Preemptor: pod(s.Preemptor)}
+	out := naive.Case{Release: s.Release, AsKubeScheduler: s.AsKubeScheduler, Preemptor: pod(s.Preemptor)}
 	out.Pods = mapped(s.Pods, pod)
 	out.Nodes = mapped(s.Nodes, func(n *preemption.Node) *preemption.Node {
 		c := *n

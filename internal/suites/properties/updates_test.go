@@ -164,9 +164,7 @@ func (m *ledgerOfUpdates) try(t *rapid.T, update func() error, wrong string, cha
 	m.state.CompositePodGroups = slices.Clone(m.state.CompositePodGroups)
 	m.state.DisruptionBudgets = slices.Clone(m.state.DisruptionBudgets)
 	m.nominated = map[*preemption.Pod]string{}
-	for p, n := range nominated {
-		m.nominated[p] = n
-	}
+	maps.Copy(m.nominated, nominated)
 	if wrong == "" {
 		change()
 		wrong = m.invalid()

@@ -161,7 +161,7 @@ func TestTwoTeamsReclaimAtOnce(t *testing.T) {
 		s.Shuffle(2, func(i, j int) { gangs[i], gangs[j] = gangs[j], gangs[i] })
 		s.build()
 		// The manual says that nominees do not count for the borrowed rule. So the second may have to wait until the first is bound.
-		for round := 0; round < 2; round++ {
+		for range 2 {
 			var plans []*preemption.GangResult
 			gangs = slices.DeleteFunc(gangs, func(g *preemption.Gang) bool {
 				r := s.plan(g)

@@ -134,11 +134,9 @@ func (s *soak) ask() {
 	results := make([]*preemption.Result, askers)
 	var wait sync.WaitGroup
 	for i, p := range s.asked {
-		wait.Add(1)
-		go func() {
-			defer wait.Done()
+		wait.Go(func() {
 			results[i] = s.decide(i, p)
-		}()
+		})
 	}
 	s.Change(clone)
 	wait.Wait()

@@ -338,7 +338,7 @@ func TestEngineLevelAcrossThePreemptor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for priority := int32(0); priority < 8; priority++ {
+	for priority := range int32(8) {
 		for _, cpu := range []int64{500, 1000, 2500} {
 			p := &preemption.Pod{Namespace: "ns", Name: "preemptor", Priority: priority, Requests: preemption.Resources{preemption.CPU: cpu}}
 			if fast, _ := compareTwins(t, &preemption.Evaluator{}, c, p); !fast {

@@ -24,7 +24,7 @@ func Case(t *rapid.T) naive.Case {
 }
 
 func CaseOf(t *rapid.T, release preemption.Release) naive.Case {
-	s := naive.Case{ClusterState: preemption.ClusterState{Release: release, AsKubeScheduler: AsKubeScheduler(t)}}
+	s := naive.Case{Release: release, AsKubeScheduler: AsKubeScheduler(t)}
 	for i := range Pick(t, "nodes", 2, 3, 1, 5) {
 		s.Nodes = append(s.Nodes, Node(t, fmt.Sprintf("n%d", i)))
 	}

@@ -107,16 +107,14 @@ func (g *generator) makeNominated() {
 func (g *generator) makeGang() {
 	for i := range g.count(g.shape.gang) {
 		g.c.Gang = append(g.c.Gang, golden.GangMember{
-			Pod: golden.Pod{
-				Namespace: "default",
-				Name:      fmt.Sprintf("member%d", i),
-				UID:       fmt.Sprintf("u-member%d", i),
-				Priority:  g.c.Preemptor.Priority,
-				Requests:  golden.Resources{"cpu": pick[int64](g, 250, 500, 1000, 1500, 2000)},
-				Labels:    map[string]string{},
-				HostPorts: g.c.Preemptor.HostPorts,
-			},
-			Assigned: pick(g, g.c.Nodes...).Name,
+			Namespace: "default",
+			Name:      fmt.Sprintf("member%d", i),
+			UID:       fmt.Sprintf("u-member%d", i),
+			Priority:  g.c.Preemptor.Priority,
+			Requests:  golden.Resources{"cpu": pick[int64](g, 250, 500, 1000, 1500, 2000)},
+			Labels:    map[string]string{},
+			HostPorts: g.c.Preemptor.HostPorts,
+			Assigned:  pick(g, g.c.Nodes...).Name,
 		})
 	}
 }

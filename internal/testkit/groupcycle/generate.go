@@ -88,8 +88,8 @@ func (g *generator) memberShapes() []Pod {
 }
 
 func (g *generator) memberShape() Pod {
-	p := Pod{App: Job, Group: Job, Priority: Priority, NeverPreempts: g.world.NeverPreempts}
-	p.GPUs = pick[int64](g, 1, 2, 4, 4, 8, 8)
+	p := Pod{App: Job, Group: Job, Priority: Priority, NeverPreempts: g.world.NeverPreempts,
+		GPUs: pick[int64](g, 1, 2, 4, 4, 8, 8)}
 	p.MilliCPU = p.GPUs * pick[int64](g, 1000, 2000, 3000)
 	p.MiB = p.GPUs * pick[int64](g, 2048, 8192, 12288)
 	if g.ports {
@@ -202,9 +202,9 @@ func (g *generator) addNodes(count int, started []Pod, priorities [apps]int32) {
 		}
 		for gpusToFill > 0 {
 			app := g.IntN(apps)
-			p := Pod{Name: fmt.Sprintf("p%04d", len(w.Running)), Node: n.Name, App: appName(app), Priority: priorities[app]}
-			p.Age = time.Duration(100+ages[len(w.Running)]) * time.Second
-			p.Resources = g.requests(gpusToFill)
+			p := Pod{Name: fmt.Sprintf("p%04d", len(w.Running)), Node: n.Name, App: appName(app), Priority: priorities[app],
+				Age:       time.Duration(100+ages[len(w.Running)]) * time.Second,
+				Resources: g.requests(gpusToFill)}
 			if g.ports && portIsFree {
 				p.HostPort = pick[int32](g, hostPort, 0, 0, 0, 0)
 				portIsFree = p.HostPort == 0

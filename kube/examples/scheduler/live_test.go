@@ -51,7 +51,7 @@ func newWorld(t *testing.T, nodes int) world {
 	}
 	config.QPS = -1
 	w := world{t: t, api: kubernetes.NewForConfigOrDie(config), config: config, plane: plane}
-	w.check(w.api.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 9}, metav1.CreateOptions{}))
+	w.check(w.api.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{Name: "high", Value: 9}, metav1.CreateOptions{}))
 	for i := range nodes {
 		w.check(w.api.CoreV1().Nodes().Create(t.Context(), fixture.NodeWith(fmt.Sprint("n", i), "cpu", "4", "pods", "9"), metav1.CreateOptions{}))
 	}
@@ -141,7 +141,7 @@ func TestBurstKeepsThePDB(t *testing.T) {
 	w := newWorld(t, 16)
 	w.add("web", 16, false, false)
 	pdbs := w.api.PolicyV1().PodDisruptionBudgets("default")
-	w.check(pdbs.Create(t.Context(), &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Spec: policyv1.PodDisruptionBudgetSpec{
+	w.check(pdbs.Create(t.Context(), &policyv1.PodDisruptionBudget{Name: "web", Spec: policyv1.PodDisruptionBudgetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}, MinAvailable: new(intstr.FromInt32(11)),
 	}}, metav1.CreateOptions{}))
 	controlplane.Await(t, 2*time.Minute, "the PDB's status", func() bool {

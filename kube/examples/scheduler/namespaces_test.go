@@ -61,7 +61,7 @@ func TestVictimIsNotToldWhoItsPreemptorIs(t *testing.T) {
 
 func TestOnlyItsOwnNamespaceIsToldOfAPDB(t *testing.T) {
 	pdb := &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "payroll", Name: "salaries"},
+		Namespace: "payroll", Name: "salaries",
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MinAvailable: new(intstr.FromInt32(1)), Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}},
 		},

@@ -75,7 +75,7 @@ func (s *scheduler) serve(status func(a action, pod string) int) {
 
 func respond(code int, body any) (*http.Response, error) {
 	if code != http.StatusOK {
-		body = metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Code: int32(code)}
+		body = metav1.Status{APIVersion: "v1", Kind: "Status", Status: metav1.StatusFailure, Code: int32(code)}
 	}
 	w := httptest.NewRecorder()
 	w.Header().Set("Content-Type", "application/json")

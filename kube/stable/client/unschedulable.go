@@ -63,7 +63,7 @@ func failedScheduling(pod *v1.Pod, message string) *eventsv1.Event {
 	now, scheduler := metav1.NowMicro(), schedulerOf(pod)
 	return &eventsv1.Event{
 		// The pod's name may be too long for a suffix.
-		ObjectMeta:          metav1.ObjectMeta{Namespace: pod.Namespace, Name: fmt.Sprintf("%s.%x", pod.UID, now.UnixNano())},
+		Namespace: pod.Namespace, Name: fmt.Sprintf("%s.%x", pod.UID, now.UnixNano()),
 		EventTime:           now,
 		ReportingController: scheduler,
 		ReportingInstance:   scheduler,

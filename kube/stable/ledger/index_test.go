@@ -32,7 +32,7 @@ func (c *catalog) Indexed(key string) []*v1.Pod {
 
 func (c *catalog) addPod(namespace string, labels map[string]string) {
 	name := fmt.Sprint("pod-", len(c.pods))
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: types.UID(name), Labels: labels},
+	pod := &v1.Pod{Namespace: namespace, Name: name, UID: types.UID(name), Labels: labels,
 		Status: v1.PodStatus{Conditions: []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}}}
 	c.pods = append(c.pods, pod)
 	for _, key := range IndexKeys(pod) {
@@ -42,7 +42,7 @@ func (c *catalog) addPod(namespace string, labels map[string]string) {
 
 // allowingAll returns a PDB that allows as many evictions as the ledger finds pods for it.
 func allowingAll(namespace, name string, selector *metav1.LabelSelector) *policyv1.PodDisruptionBudget {
-	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+	return &policyv1.PodDisruptionBudget{Namespace: namespace, Name: name,
 		Spec: policyv1.PodDisruptionBudgetSpec{Selector: selector}, Status: policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: 1e6}}
 }
 

@@ -40,11 +40,11 @@ func newWorld(t *testing.T) *world {
 	labels := map[string]string{"app": "web"}
 	for i := range 5 {
 		name := fmt.Sprint("web-", i)
-		p := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID(name), Labels: labels},
+		p := &v1.Pod{Namespace: "ns", Name: name, UID: types.UID(name), Labels: labels,
 			Status: v1.PodStatus{Conditions: []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}}}
 		w.pod = append(w.pod, p)
 	}
-	w.pdb = &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "web"},
+	w.pdb = &policyv1.PodDisruptionBudget{Namespace: "ns", Name: "web",
 		Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}}}
 	w.status(5)
 	return w

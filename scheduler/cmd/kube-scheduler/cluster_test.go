@@ -68,7 +68,7 @@ func startCluster(t *testing.T, apiServerFlags ...string) *cluster {
 	c.Kubectl(t, "", "apply", "-k", ".")
 	for _, priority := range []int32{10, 20, 30, 100, 200} {
 		_, err := c.client.SchedulingV1().PriorityClasses().Create(t.Context(), &schedulingv1.PriorityClass{
-			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("p", priority)}, Value: priority}, metav1.CreateOptions{})
+			Name: fmt.Sprint("p", priority), Value: priority}, metav1.CreateOptions{})
 		c.check(err)
 	}
 
@@ -183,7 +183,7 @@ func cpus(n int) v1.ResourceList {
 func (c *cluster) node(name string, cpu int) {
 	capacity := cpus(cpu)
 	capacity[v1.ResourcePods] = resource.MustParse("110")
-	_, err := c.client.CoreV1().Nodes().Create(c.t.Context(), &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name},
+	_, err := c.client.CoreV1().Nodes().Create(c.t.Context(), &v1.Node{Name: name,
 		Status: v1.NodeStatus{Capacity: capacity, Allocatable: capacity}}, metav1.CreateOptions{})
 	c.check(err)
 }
@@ -206,7 +206,7 @@ func (c *cluster) pod(s podSpec) {
 	var pod *v1.Pod
 	c.await("admission to know the priority class", func() bool {
 		var err error
-		pod, err = pods.Create(c.t.Context(), &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name, Labels: s.labels},
+		pod, err = pods.Create(c.t.Context(), &v1.Pod{Name: s.name, Labels: s.labels,
 			Spec: v1.PodSpec{SchedulerName: s.scheduler, NodeName: s.node, PriorityClassName: fmt.Sprint("p", s.priority),
 				Containers: []v1.Container{{Name: "c", Image: "none", Resources: v1.ResourceRequirements{Requests: cpus(s.cpu)}}}}}, metav1.CreateOptions{})
 		if !apierrors.IsForbidden(err) {
@@ -228,7 +228,7 @@ func (c *cluster) pod(s podSpec) {
 // pdb creates a PDB and waits until the disruption controller has counted its healthy pods.
 func (c *cluster) pdb(name string, selector map[string]string, healthy, minAvailable int) {
 	pdbs := c.client.PolicyV1().PodDisruptionBudgets(namespace)
-	_, err := pdbs.Create(c.t.Context(), &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: policyv1.PodDisruptionBudgetSpec{
+	_, err := pdbs.Create(c.t.Context(), &policyv1.PodDisruptionBudget{Name: name, Spec: policyv1.PodDisruptionBudgetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: selector}, MinAvailable: new(intstr.FromInt(minAvailable))}}, metav1.CreateOptions{})
 	c.check(err)
 	c.await("the status of PDB "+name, func() bool {

@@ -99,7 +99,7 @@ func TestEvictions(t *testing.T) {
 		c.in(t)
 		twoOfWeb("web")
 		c.before(func() error {
-			return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "web-spare"}})
+			return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{Namespace: namespace, Name: "web-spare"})
 		})
 		c.pod(large)
 		scheduler := c.start("", config)
@@ -206,7 +206,7 @@ func TestEvictions(t *testing.T) {
 			c.pod(podSpec{name: "important-" + state, node: "other", priority: 30, cpu: 2})
 			c.deny("CREATE", "pods/eviction", victim, func(dryRun metav1.DeleteOptions) error {
 				return c.client.CoreV1().Pods(namespace).EvictV1(t.Context(), &policyv1.Eviction{
-					ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: victim}, DeleteOptions: &dryRun})
+					Namespace: namespace, Name: victim, DeleteOptions: &dryRun})
 			})
 			c.pod(large)
 			c.start("", config)

@@ -181,7 +181,7 @@ func (s *soak) disturb(step int) {
 		one("pod", kept, func(name string) error { return s.label(name, `{"`+keepLabel+`": null}`) })
 	default:
 		one("pod", running, func(name string) error {
-			return pods.EvictV1(s.t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}})
+			return pods.EvictV1(s.t.Context(), &policyv1.Eviction{Namespace: namespace, Name: name})
 		})
 	}
 }

@@ -22,14 +22,14 @@ var port = []v1.ContainerPort{{HostPort: 80, Protocol: v1.ProtocolTCP}}
 func newNode(name, zone string, allocatable v1.ResourceList) *v1.Node {
 	allocatable[v1.ResourcePods] = resource.MustParse("250")
 	return &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"host": name, "zone": zone}},
-		Status:     v1.NodeStatus{Capacity: allocatable, Allocatable: allocatable},
+		Name: name, Labels: map[string]string{"host": name, "zone": zone},
+		Status: v1.NodeStatus{Capacity: allocatable, Allocatable: allocatable},
 	}
 }
 
 func newPod(name, app string, priority int32, requests v1.ResourceList) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID(name), Labels: map[string]string{"app": app}},
+		Namespace: "default", Name: name, UID: types.UID(name), Labels: map[string]string{"app": app},
 		Spec: v1.PodSpec{Priority: &priority, Containers: []v1.Container{
 			{Name: "main", Image: "none", Resources: v1.ResourceRequirements{Requests: requests}}}},
 	}
@@ -57,9 +57,9 @@ func selecting(app string) *metav1.LabelSelector {
 
 func newPDB(namespace, app string, allowed int32) *policy.PodDisruptionBudget {
 	return &policy.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: app},
-		Spec:       policy.PodDisruptionBudgetSpec{Selector: selecting(app)},
-		Status:     policy.PodDisruptionBudgetStatus{DisruptionsAllowed: allowed},
+		Namespace: namespace, Name: app,
+		Spec:   policy.PodDisruptionBudgetSpec{Selector: selecting(app)},
+		Status: policy.PodDisruptionBudgetStatus{DisruptionsAllowed: allowed},
 	}
 }
 
@@ -79,7 +79,7 @@ func randomCluster(t *testing.T, rng *rand.Rand, groups, sharedPorts bool) clust
 	addOthers(c.preemptor.Spec.Containers[0].Resources.Requests, 10)
 	for i := 0; groups && i < 4; i++ {
 		c.groups = append(c.groups, &scheduling.PodGroup{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprint("group-", i), UID: types.UID(fmt.Sprint("group-", i))},
+			Namespace: "default", Name: fmt.Sprint("group-", i), UID: types.UID(fmt.Sprint("group-", i)),
 			Spec: scheduling.PodGroupSpec{Priority: new(int32(50 + 100*i)),
 				DisruptionMode: &scheduling.DisruptionMode{All: &scheduling.AllDisruptionMode{}}},
 		})

@@ -23,8 +23,8 @@ func TestAGracePeriodCountsFromTheEvent(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			x, event := &deletions{lags: map[types.UID]time.Duration{}}, time.Now()
-			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "victim", DeletionGracePeriodSeconds: new(int64(30)),
-				DeletionTimestamp: new(metav1.NewTime(event.Add(c.dated + 30*time.Second)))}}
+			pod := &v1.Pod{UID: "victim", DeletionGracePeriodSeconds: new(int64(30)),
+				DeletionTimestamp: new(metav1.NewTime(event.Add(c.dated + 30*time.Second)))}
 			x.handler().OnAdd(pod, c.atStart)
 			time.Sleep(time.Minute)
 			x.handler().OnUpdate(pod, pod)

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -18,7 +17,7 @@ func TestNotesAreBounded(t *testing.T) {
 		namespaces := e.names(func(c *changes) map[types.NamespacedName]bool { return c.namespaces })
 		for i := range 10 * maxNotes {
 			e.nomination(types.UID(fmt.Sprint(i)), "a", "b", &v1.Pod{})
-			namespaces.OnDelete(&v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i)}})
+			namespaces.OnDelete(&v1.Namespace{Name: fmt.Sprint(i)})
 			time.Sleep(10 * time.Millisecond)
 		}
 		if n := e.take(); len(n.claims) > maxNotes || len(n.namespaces) > maxNotes || !n.lost {

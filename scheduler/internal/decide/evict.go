@@ -140,7 +140,7 @@ func (r *round) cachedBudgets(pod *v1.Pod) []*ledger.Budget {
 
 func (r *round) postEviction(ctx context.Context, pod *v1.Pod, options metav1.DeleteOptions) error {
 	return r.d.podsOnce(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
-		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
+		Namespace: pod.Namespace, Name: pod.Name,
 		DeleteOptions: &options,
 	})
 }

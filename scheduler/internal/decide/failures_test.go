@@ -7,7 +7,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -17,7 +16,7 @@ func TestOnlyNewDenialsKeepAnOldOneFresh(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f := failures{byUID: map[types.UID]failure{}}
 			deny := func(victim string) {
-				f.note(&v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: types.UID(victim)}}, errors.New("the webhook denied the request"))
+				f.note(&v1.Pod{UID: types.UID(victim)}, errors.New("the webhook denied the request"))
 				time.Sleep(10 * time.Second)
 				f.prune(func(*v1.Pod) bool { return true })
 			}

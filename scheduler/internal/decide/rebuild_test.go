@@ -18,7 +18,7 @@ func (w *world) follow() {
 }
 
 func extraBudget(i, app int) *policyv1.PodDisruptionBudget {
-	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprintf("a-%04d", i)},
+	return &policyv1.PodDisruptionBudget{Namespace: "default", Name: fmt.Sprintf("a-%04d", i),
 		Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": fmt.Sprint("a", app)}}}}
 }
 
@@ -28,7 +28,7 @@ func (w *world) setBudget(b *policyv1.PodDisruptionBudget) {
 }
 
 func extraNode(i int) *v1.Node {
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("extra-", i)}}
+	return &v1.Node{Name: fmt.Sprint("extra-", i)}
 }
 
 // orderAndAnswers returns what depends on the order of the cluster's objects.

@@ -15,8 +15,8 @@ func TestRecentVictimsAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var recent recentVictims
 		add := func(i int) {
-			recent.add([]*v1.Pod{{ObjectMeta: metav1.ObjectMeta{UID: types.UID(fmt.Sprint(i)),
-				OwnerReferences: []metav1.OwnerReference{{Kind: "Job", Name: "job", Controller: new(true)}}}}})
+			recent.add([]*v1.Pod{{UID: types.UID(fmt.Sprint(i)),
+				OwnerReferences: []metav1.OwnerReference{{Kind: "Job", Name: "job", Controller: new(true)}}}})
 		}
 		for i := range 10_000 {
 			add(i)

@@ -28,8 +28,8 @@ func deciderSeeing(t *testing.T, pods ...*v1.Pod) *Decider {
 
 func jobPod(job, node string) *v1.Pod {
 	name := job + "-" + node
-	return &v1.Pod{Spec: v1.PodSpec{NodeName: node}, ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name),
-		OwnerReferences: []metav1.OwnerReference{{Kind: "Job", Name: job, Controller: new(true)}}}}
+	return &v1.Pod{Spec: v1.PodSpec{NodeName: node}, Name: name, UID: types.UID(name),
+		OwnerReferences: []metav1.OwnerReference{{Kind: "Job", Name: job, Controller: new(true)}}}
 }
 
 func clearAndReject(d *Decider, pod *v1.Pod) {

@@ -5,12 +5,11 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // The victim had only its binding stopped, and the scheduler has assumed it on the same node again.
 func TestVictimThatReturnsIsNotLeaving(t *testing.T) {
-	victim := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "victim"}}
+	victim := &v1.Pod{UID: "victim"}
 	r := &round{d: &Decider{siblings: &siblings{}}, victims: []*v1.Pod{victim}}
 	r.evicted.Store(victim.UID, true)
 	if !r.removes(victim) || r.removes(victim.DeepCopy()) {

@@ -33,7 +33,7 @@ func TestShrinkingTo(t *testing.T) {
 	} {
 		factory := informers.NewSharedInformerFactory(fake.NewSimpleClientset(), 0)
 		l := For(t.Context(), factory)
-		set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "db", UID: c.uid}}
+		set := &appsv1.StatefulSet{Namespace: "ns", Name: "db", UID: c.uid}
 		set.Spec.Replicas, set.Status.Replicas = &c.spec, c.status
 		if err := errors.Join(l.Enable(), factory.Apps().V1().StatefulSets().Informer().GetStore().Add(set)); err != nil {
 			t.Fatal(err)

@@ -44,7 +44,7 @@ func (f *farm) machine(rack, zone int) *node {
 	allocatable := cpu(96000)
 	allocatable[v1.ResourcePods] = quantity(110)
 	f.giveGPUs(n, allocatable)
-	object := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: n.name, Labels: n.labels}, Status: v1.NodeStatus{Allocatable: allocatable}}
+	object := &v1.Node{Name: n.name, Labels: n.labels, Status: v1.NodeStatus{Allocatable: allocatable}}
 	f.nodes = append(f.nodes, n)
 	f.publishNew(object)
 	return n
@@ -74,7 +74,7 @@ func alsoWith(w *workload, more func(*v1.PodSpec)) {
 // atomic puts the workload's future pods into a group that is evicted as a whole. Within may name a label of the nodes.
 func (f *farm) atomic(w *workload, minCount int, within string) {
 	w.group = &w.name
-	group := &scheduling.PodGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: w.name, UID: types.UID(w.name)},
+	group := &scheduling.PodGroup{Namespace: namespace, Name: w.name, UID: types.UID(w.name),
 		Spec: scheduling.PodGroupSpec{Priority: &w.priority, DisruptionMode: &scheduling.DisruptionMode{All: &scheduling.AllDisruptionMode{}},
 			SchedulingPolicy: scheduling.PodGroupSchedulingPolicy{Gang: &scheduling.GangSchedulingPolicy{MinCount: int32(minCount)}}}}
 	if within != "" {

@@ -113,7 +113,7 @@ func TestAPodUnderADefaultSpreadCountsNobody(t *testing.T) {
 			spec.Affinity = &v1.Affinity{PodAntiAffinity: &v1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: apart}}
 		}
 		stage(t, trouble{}, 0, profile, func(p *play) {
-			p.publishNew(&v1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "web"}, Spec: v1.ServiceSpec{Selector: app}})
+			p.publishNew(&v1.Service{Namespace: namespace, Name: "web", Spec: v1.ServiceSpec{Selector: app}})
 			for i := range 9 {
 				p.fill(fmt.Sprint(i%3), service(fmt.Sprint("batch", i), int32(i%3), 1000, 30))
 			}

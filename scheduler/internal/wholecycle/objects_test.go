@@ -16,7 +16,7 @@ import (
 )
 
 func nodeOf(n groupcycle.Node) *v1.Node {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels()}, Spec: v1.NodeSpec{Unschedulable: n.Cordoned}}
+	node := &v1.Node{Name: n.Name, Labels: n.Labels(), Spec: v1.NodeSpec{Unschedulable: n.Cordoned}}
 	node.Status.Allocatable = amounts(n.Resources)
 	node.Status.Allocatable[v1.ResourcePods] = *resource.NewQuantity(cmp.Or(n.Slots, groupcycle.MaxPods), resource.DecimalSI)
 	if n.Tainted {

@@ -10,7 +10,6 @@ import (
 	quota "k8s.io/apiserver/pkg/quota/v1"
 	"k8s.io/kubernetes/pkg/quota/v1/evaluator/core"
 	"k8s.io/utils/clock"
-	"k8s.io/utils/ptr"
 
 	"example.com/preemption/scheduler/internal/kubectl/dump"
 )
@@ -109,7 +108,7 @@ func (qs Quotas) Charge(x Charged, inForce []*v1.ResourceQuota) (refusal string,
 		total := quota.Mask(quota.Add(q.Status.Used, usage), quota.ResourceNames(usage))
 		if ok, exceeded := quota.LessThanOrEqual(total, hard); !ok {
 			name := slices.Min(exceeded)
-			return fmt.Sprintf("it exceeds ResourceQuota %s/%s, which limits %s to %s", q.Namespace, q.Name, name, ptr.To(hard[name])), nil
+			return fmt.Sprintf("it exceeds ResourceQuota %s/%s, which limits %s to %s", q.Namespace, q.Name, name, new(hard[name])), nil
 		}
 	}
 	return "", qs.update(x, quota.Add)

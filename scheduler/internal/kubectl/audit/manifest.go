@@ -33,7 +33,7 @@ func Change(c *dump.Contents, m *dump.Manifest, release preemption.Release, want
 	}
 	existing, errAfter := refusedWorkloads(c, m, release, wanted)
 	for _, w := range m.Workloads { // rollOut judges these
-		delete(existing, workload.Key{Namespace: w.Namespace, Owner: preemption.Owner{Kind: w.Kind, Name: w.Name}})
+		delete(existing, workload.Key{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name})
 	}
 	refused, assumptions, err := rollOut(c, m, release)
 	if err != nil {
@@ -117,7 +117,7 @@ func addMissingNodes(c *dump.Contents) {
 	add := func(name string) {
 		if !have[name] {
 			have[name] = true
-			c.Cluster.Nodes = append(c.Cluster.Nodes, &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
+			c.Cluster.Nodes = append(c.Cluster.Nodes, &v1.Node{Name: name})
 		}
 	}
 	for _, p := range c.Cluster.Pods {

@@ -9,9 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
-	"k8s.io/utils/ptr"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -157,12 +155,12 @@ func (o *capacityOptions) requesting(s *situation.Situation) (*preemption.Pod, e
 	zero := int32(0)
 	// The question is about capacity, so the pod meets the strictest Pod Security level.
 	restricted := &v1.SecurityContext{
-		RunAsNonRoot: ptr.To(true), AllowPrivilegeEscalation: ptr.To(false),
+		RunAsNonRoot: new(true), AllowPrivilegeEscalation: new(false),
 		Capabilities: &v1.Capabilities{Drop: []v1.Capability{"ALL"}}, SeccompProfile: &v1.SeccompProfile{Type: v1.SeccompProfileTypeRuntimeDefault},
 	}
 	p := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: o.defaultNamespace(), Name: "pod", UID: "capacity"},
-		Spec:       v1.PodSpec{Priority: &zero, Containers: []v1.Container{{Name: "main", SecurityContext: restricted}}},
+		Namespace: o.defaultNamespace(), Name: "pod", UID: "capacity",
+		Spec: v1.PodSpec{Priority: &zero, Containers: []v1.Container{{Name: "main", SecurityContext: restricted}}},
 	}
 	for _, ns := range s.Contents.Plugins.Namespaces {
 		if level := ns.Labels["pod-security.kubernetes.io/enforce"]; ns.Name == p.Namespace && level != "" && level != "privileged" {

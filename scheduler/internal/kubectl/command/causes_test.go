@@ -64,7 +64,7 @@ func TestCausesAreNamed(t *testing.T) {
 	}
 	alone := nodeDoc("a1") + web(3, "") + podDoc("web-a", "Deployment", "a1", 100, 3, "")
 	many := emptyNodes
-	for _, name := range strings.Fields("a b c d e f g h i j k") {
+	for name := range strings.FieldsSeq("a b c d e f g h i j k") {
 		many += podDoc(name+"-1", "Deployment", "", 9, 9, "")
 	}
 	many += podDoc("z-1", "Deployment", "", 1, 1, "nodeSelector: {disk: ssd}")

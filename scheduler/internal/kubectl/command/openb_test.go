@@ -52,7 +52,7 @@ func openB(t *testing.T) []runtime.Object {
 	var nodes []*v1.Node
 	for _, row := range records(t, openb.Nodes) {
 		nodes = append(nodes, &v1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: row["sn"], Labels: map[string]string{"gpu-model": row["model"]}},
+			Name: row["sn"], Labels: map[string]string{"gpu-model": row["model"]},
 			Status: v1.NodeStatus{Allocatable: v1.ResourceList{
 				v1.ResourceCPU:    resource.MustParse(row["cpu_milli"] + "m"),
 				v1.ResourceMemory: resource.MustParse(row["memory_mib"] + "Mi"),
@@ -101,12 +101,10 @@ func openBPod(t *testing.T, row map[string]string) *v1.Pod {
 	started := metav1.NewTime(time.Unix(1_700_000_000+seconds, 0))
 	grace := int64(30)
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "default", Name: row["name"], UID: types.UID(row["name"]), CreationTimestamp: started,
-			Labels: map[string]string{"qos": row["qos"]},
-			// What else a pod of a real cluster carries.
-			Annotations: map[string]string{"padding": strings.Repeat("lorem ipsum ", 200)},
-		},
+		Namespace: "default", Name: row["name"], UID: types.UID(row["name"]), CreationTimestamp: started,
+		Labels: map[string]string{"qos": row["qos"]},
+		// What else a pod of a real cluster carries.
+		Annotations: map[string]string{"padding": strings.Repeat("lorem ipsum ", 200)},
 		Spec: v1.PodSpec{
 			Priority:                      &priority,
 			TerminationGracePeriodSeconds: &grace,

@@ -141,8 +141,7 @@ func describe(typ reflect.Type, definitions map[string]any) map[string]any {
 	definitions[typ.Name()] = map[string]any{} // for types within themselves
 	var fields func(typ reflect.Type)
 	fields = func(typ reflect.Type) {
-		for i := range typ.NumField() {
-			f := typ.Field(i)
+		for f := range typ.Fields() {
 			name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 			if f.Anonymous {
 				fields(f.Type)

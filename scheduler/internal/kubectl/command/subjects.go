@@ -100,7 +100,7 @@ func (o *explainOptions) explainWorkload(ctx context.Context, s *situation.Situa
 	if err != nil {
 		return err
 	}
-	key := workload.Key{Namespace: t.namespace, Owner: preemption.Owner{Kind: t.kind, Name: t.name}}
+	key := workload.Key{Namespace: t.namespace, Kind: t.kind, Name: t.name}
 	owned := func(p *preemption.Pod) bool { return plan.Owns(key, p) }
 	if plan.PodsAreMissing(key) {
 		return fmt.Errorf("the status of %s counts pods, but the input has none of them: dump the pods of all namespaces too", key)

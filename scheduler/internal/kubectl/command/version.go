@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
@@ -48,8 +47,8 @@ func newVersion(streams genericiooptions.IOStreams) *cobra.Command {
 
 func version() *explanation.Version {
 	v := &explanation.Version{
-		TypeMeta: metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.VersionKind},
-		Version:  Version, GoVersion: runtime.Version(), Rules: minors(), Filters: "unknown",
+		APIVersion: explanation.APIVersion, Kind: explanation.VersionKind,
+		Version: Version, GoVersion: runtime.Version(), Rules: minors(), Filters: "unknown",
 	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

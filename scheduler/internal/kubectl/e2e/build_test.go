@@ -122,7 +122,7 @@ func (c *cluster) running(a app, nodes string) {
 	c.apply(a.times(len(strings.Fields(nodes))).String())
 	for node := range strings.FieldsSeq(nodes) {
 		name := c.pod(a.name, "").Name
-		binding := &v1.Binding{ObjectMeta: metav1.ObjectMeta{Name: name}, Target: v1.ObjectReference{Name: node}}
+		binding := &v1.Binding{Name: name, Target: v1.ObjectReference{Name: node}}
 		c.check(c.client.CoreV1().Pods(namespace).Bind(c.t.Context(), binding, metav1.CreateOptions{}))
 		c.await(name+" to run", func() bool {
 			return len(c.pods(func(p *v1.Pod) bool { return p.Name == name && p.Status.Phase == v1.PodRunning })) > 0

@@ -30,7 +30,7 @@ func TestLiveClasses(t *testing.T) {
 // awaitDefault waits until admission gives a pod that class, or none for "".
 func (c *cluster) awaitDefault(name string) {
 	c.await("the default class "+name, func() bool {
-		p := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
+		p := &v1.Pod{Name: "p", Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
 		p, err := c.client.CoreV1().Pods(namespace).Create(c.t.Context(), p, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return err == nil && p.Spec.PriorityClassName == name
 	})

@@ -22,7 +22,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"example.com/preemption/internal/testkit/controlplane"
@@ -154,7 +153,7 @@ func (c *cluster) kubelets(ctx context.Context) {
 			}
 			p.Status.Phase = v1.PodFailed
 			if _, err := api.UpdateStatus(ctx, p, metav1.UpdateOptions{}); err == nil {
-				_ = api.Delete(ctx, p.Name, metav1.DeleteOptions{GracePeriodSeconds: ptr.To[int64](0), Preconditions: &metav1.Preconditions{UID: &p.UID}})
+				_ = api.Delete(ctx, p.Name, metav1.DeleteOptions{GracePeriodSeconds: new(int64(0)), Preconditions: &metav1.Preconditions{UID: &p.UID}})
 			}
 		}
 	}
@@ -221,7 +220,7 @@ func (c *cluster) awaitStatus(kind, name, text string) {
 // clean deletes what a situation created, owners first.
 func (c *cluster) clean() {
 	ctx := c.t.Context()
-	now := metav1.DeleteOptions{GracePeriodSeconds: ptr.To[int64](0), PropagationPolicy: ptr.To(metav1.DeletePropagationBackground)}
+	now := metav1.DeleteOptions{GracePeriodSeconds: new(int64(0)), PropagationPolicy: new(metav1.DeletePropagationBackground)}
 	c.await("an empty cluster", func() bool {
 		left := len(c.store.List())
 		for _, kind := range []string{

@@ -79,7 +79,7 @@ func (c *cluster) compareRefusals(t *testing.T) {
 		t.Fatal("the pod is predicted to be admitted")
 	}
 	c.await("admission to see the label", func() bool {
-		p := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
+		p := &v1.Pod{Name: "p", Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
 		_, err := c.client.CoreV1().Pods(namespace).Create(t.Context(), p, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return err != nil
 	})
@@ -112,7 +112,7 @@ func (c *cluster) compareAdmission(t *testing.T) {
 	}
 	c.apply(settings...)
 	c.await("admission to see the settings", func() bool {
-		p := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
+		p := &v1.Pod{Name: "p", Spec: v1.PodSpec{Containers: []v1.Container{{Name: "a", Image: "x"}}}}
 		p, err := c.client.CoreV1().Pods(namespace).Create(t.Context(), p, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return err == nil && p.Spec.PriorityClassName != "" && p.Spec.Containers[0].Resources.Limits != nil
 	})

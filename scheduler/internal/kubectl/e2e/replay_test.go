@@ -115,7 +115,7 @@ func forecast(t *testing.T, r *recording, source ...string) prediction {
 }
 
 func simulated(r *recording, x *explanation.Simulation) prediction {
-	p := prediction{outcome: outcome{Victims: counts{}, Running: counts{}, Pending: counts{}, Placed: counts{}, OwnVictims: counts{}}}
+	p := prediction{Victims: counts{}, Running: counts{}, Pending: counts{}, Placed: counts{}, OwnVictims: counts{}}
 	states := map[string]string{}
 	for pod := range r.Before {
 		states[pod] = "running"

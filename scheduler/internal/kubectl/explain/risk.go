@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"example.com/preemption"
 	"example.com/preemption/internal/basic"
 	"example.com/preemption/kube"
@@ -34,7 +32,7 @@ func Risk(ctx context.Context, s *situation.Situation, pod *preemption.Pod) (*ex
 		return nil, fmt.Errorf("pod %s is not among the pods of node %s", pod, node.Name)
 	}
 	e := &explanation.EvictionRisk{
-		TypeMeta:          metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.EvictionKind},
+		APIVersion: explanation.APIVersion, Kind: explanation.EvictionKind,
 		KubernetesVersion: s.State.Release.String(),
 		Pod:               summary(pod),
 		Node:              node.Name,

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"example.com/preemption"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/predict"
@@ -108,7 +106,7 @@ var kinds = map[simulate.Kind]string{
 // simulation is the report in the form of the output for programs.
 func simulation(s *situation.Situation, r *simulate.Report) *explanation.Simulation {
 	x := &explanation.Simulation{
-		TypeMeta:          metav1.TypeMeta{APIVersion: explanation.APIVersion, Kind: explanation.SimulationKind},
+		APIVersion: explanation.APIVersion, Kind: explanation.SimulationKind,
 		KubernetesVersion: s.State.Release.String(), End: r.End.String(), At: seconds(r.At),
 		Events: []explanation.SimulationEvent{}, Pods: []explanation.SimulatedPod{}, Preemptions: []explanation.SimulatedPreemption{},
 		Violations: []explanation.SimulatedViolation{}, Owners: []explanation.OwnerOutages{}, Budgets: []explanation.BudgetOutages{},

@@ -5,7 +5,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -56,9 +55,9 @@ func TestWarnings(t *testing.T) {
 		"pod shop/waiting loses its nomination to the node",
 		"all 1000 potential nodes were looked at; the scheduler stops after about 100 candidates from a random start, and may choose worse",
 	}
-	mirror := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "proxy-n1", Annotations: map[string]string{v1.MirrorPodAnnotationKey: "x"}}, Spec: v1.PodSpec{NodeName: "n1"}}
+	mirror := &v1.Pod{Namespace: "ops", Name: "proxy-n1", Annotations: map[string]string{v1.MirrorPodAnnotationKey: "x"}, Spec: v1.PodSpec{NodeName: "n1"}}
 	s, err := situation.New(&dump.Contents{Cluster: kube.Objects{
-		Nodes: []*v1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "n1"}}}, Pods: []*v1.Pod{mirror},
+		Nodes: []*v1.Node{{Name: "n1"}}, Pods: []*v1.Pod{mirror},
 	}}, preemption.Release137, nil, situation.Config{})
 	if err != nil {
 		t.Fatal(err)

@@ -31,7 +31,7 @@ func randomSpec(rng *rand.Rand) v1.PersistentVolumeClaimSpec {
 func randomVolume(rng *rand.Rand, name string) *v1.PersistentVolume {
 	spec := randomSpec(rng)
 	pv := &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{oneOf(rng, "zone", "zone", "rack"): oneOf(rng, "a", "b", "c")}},
+		Name: name, Labels: map[string]string{oneOf(rng, "zone", "zone", "rack"): oneOf(rng, "a", "b", "c")},
 		Spec: v1.PersistentVolumeSpec{
 			StorageClassName: *spec.StorageClassName, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
 			VolumeAttributesClassName: spec.VolumeAttributesClassName, Capacity: spec.Resources.Requests,
@@ -48,7 +48,7 @@ func randomClaim(rng *rand.Rand, name string) *v1.PersistentVolumeClaim {
 	zones := func(operator metav1.LabelSelectorOperator, values ...string) *metav1.LabelSelector {
 		return &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "zone", Operator: operator, Values: values}}}
 	}
-	claim := &v1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}, Spec: randomSpec(rng)}
+	claim := &v1.PersistentVolumeClaim{Namespace: "default", Name: name, Spec: randomSpec(rng)}
 	claim.Spec.Selector = oneOf(rng, nil, nil, nil, &metav1.LabelSelector{MatchLabels: map[string]string{"zone": oneOf(rng, "a", "b")}},
 		zones(metav1.LabelSelectorOpIn, "a", "c", "a"), zones(metav1.LabelSelectorOpNotIn, "a"), zones(metav1.LabelSelectorOpExists), zones("invalid"))
 	return claim

@@ -40,7 +40,7 @@ func perf(ctx context.Context, t *tree, workloads string, rounds int) error {
 	// the PostFilters that found a node, the last three p50s are parts of them.
 	const row = "%-25s %5v  %-14s %9s %5s %9s %9s %9s %9s %9s  %s\n"
 	fmt.Printf(row, "WORKLOAD", "ROUND", "BY", "PODS/S", "CALLS", "P50", "P99", "FOLLOW", "DECIDE", "CHECK", "EVICTED")
-	for _, workload := range strings.Split(workloads, ",") {
+	for workload := range strings.SplitSeq(workloads, ",") {
 		pattern := "^BenchmarkPerfScheduling$/^" + strings.ReplaceAll(workload, "/", "$/^") + "$"
 		for round := range rounds {
 			for _, v := range variants {
