@@ -36,6 +36,12 @@ func TestASyntaxErrorNamesItsLine(t *testing.T) {
 	}
 }
 
+func TestARepeatedKeyIsReportedInItsOwnLine(t *testing.T) {
+	if _, err := cut(strings.NewReader("{\"kind\": \"Pod\",\n\"kind\":\n\"Pod\"}")); err == nil || !strings.HasPrefix(err.Error(), "input: line 2: ") {
+		t.Errorf("the error is %v, want one in line 2", err)
+	}
+}
+
 // The API server accepts these strings, although strict JSON does not.
 func TestInvalidUnicodeIsRead(t *testing.T) {
 	for _, text := range []string{"caf\xe9", `\ud83d`} {
@@ -71,6 +77,8 @@ func TestAnArrayThatIsNoJSONMayBeForeign(t *testing.T) {
 	for text, foreign := range map[string]bool{
 		"[apiVersion, kind]\n":                          true,
 		`[{"op": "remove", "path": "/apiVersion"},]`:    true,
+		`{"items": [a, b], "apiVersion": "2"}`:          true,
+		`[{"note": "x"}` + jsonPod("b", "") + "]":       false,
 		"[" + jsonPod("b", "") + ",]":                   false,
 		"[" + jsonPod("b", "") + jsonPod("c", "") + "]": false,
 		"[" + jsonPod("b", ",") + "]":                   false,
