@@ -22,6 +22,10 @@ func TestSkippingChangesNoDecisionIfTheLoopUpdatesTheCluster(t *testing.T) {
 	compare(t, scheduler{undoes: true}, scheduler{undoes: true, neverSkips: true})
 }
 
+func TestSkippingChangesNoDecisionInALivelyWorld(t *testing.T) {
+	compare(t, scheduler{isLively: true}, scheduler{isLively: true, neverSkips: true})
+}
+
 func TestARestartChangesNoDecision(t *testing.T) {
 	compare(t, scheduler{}, scheduler{restarts: true})
 }

@@ -1,6 +1,7 @@
 package schedule_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -21,11 +22,13 @@ type world struct {
 	stored  map[string]*preemption.Pod
 	hanging map[string]bool
 	traits
+	controllers
 
 	cluster *preemption.Cluster
 	scheduler
 	log   []string // the changes of each cycle
 	count map[string]int
+	judge func(*preemption.Decision) // it may be nil, and sees each decision before that is stored
 }
 
 type traits struct {
@@ -40,6 +43,8 @@ type scheduler struct {
 	neverSkips, restarts bool
 	// undoes takes some starts and evictions back, and changes the cluster in other ways inside the loop.
 	undoes bool
+	// isLively gives the world its controllers, and more constraints.
+	isLively bool
 }
 
 const kindsOfSettings = 8
@@ -68,7 +73,9 @@ func newWorld(t *testing.T, seed uint64, s scheduler, count map[string]int) *wor
 		web := &preemption.Selector{MatchLabels: map[string]string{"app": "s0"}}
 		w.state.DisruptionBudgets = []*preemption.PodDisruptionBudget{{Name: "s0", Selector: web, MinAvailable: &preemption.Amount{Value: 3}}}
 	}
-	w.restart()
+	if w.restart(); w.isLively {
+		w.enliven()
+	}
 	return w
 }
 
@@ -93,6 +100,7 @@ func (w *world) restart() {
 	var err error
 	w.cluster, err = preemption.NewCluster(state)
 	w.must(err)
+	w.count["restarts"]++
 }
 
 // adjust has settings whose hooks differ from one pod to the next, so that a refusal often does not hold for an equal pod.
@@ -139,7 +147,7 @@ func (w *world) submit(job string) {
 		Queue: w.teams[rng.IntN(len(w.teams))], Arrived: w.now, GracePeriod: time.Duration(20+100*(rng.IntN(6)/5)) * time.Second,
 		Owner: preemption.Owner{Kind: "ReplicaSet", Name: fmt.Sprint("s", rng.IntN(3))},
 	}
-	if rng.IntN(12) == 0 {
+	if rng.IntN(12) == 0 || w.isLively && rng.IntN(8) == 0 {
 		p.PreemptionPolicy = preemption.PreemptNever
 	}
 	isGang := rng.IntN(3) == 0
@@ -152,8 +160,13 @@ func (w *world) submit(job string) {
 		w.state.PodGroups = append(w.state.PodGroups, g)
 		w.must(w.cluster.SetPodGroup(g))
 	}
+	if w.isLively && !isGang && rng.IntN(3) == 0 {
+		p.Owner = preemption.Owner{Kind: "Job", Name: job}
+	}
 	switch {
 	case !w.constrained:
+	case w.isLively && rng.IntN(2) == 0:
+		p.Constraints = w.drawConstraints()
 	case rng.IntN(4) == 0:
 		p.NodeSelector = map[string]string{"rack": "0"}
 	case rng.IntN(4) == 0 && !isGang:
@@ -167,9 +180,13 @@ func (w *world) submit(job string) {
 		if !isGang && rng.IntN(3) == 0 {
 			member.Priority, member.Requests["memory"] = rng.Int32N(4), 1+rng.Int64N(8)
 		}
-		w.stored[member.Name], w.hanging[member.Name] = member, rng.IntN(30) == 0
-		w.must(w.cluster.AddPod(member))
+		w.add(member)
 	}
+}
+
+func (w *world) add(p *preemption.Pod) {
+	w.stored[p.Name], w.hanging[p.Name] = p, w.rng.IntN(30) == 0 || w.nothingEnds
+	w.must(w.cluster.AddPod(p))
 }
 
 // advance lets ten seconds pass. In a busy world, jobs are deleted meanwhile.
@@ -193,8 +210,10 @@ func (w *world) advance(isBusy bool) {
 			p.Termination, p.TerminatesAt = preemption.TerminatingOther, w.now.Add(p.GracePeriod)
 			w.stored[p.Name] = p
 			w.must(w.cluster.UpdatePod(p))
+			w.restartJobOf(p)
 		}
 	}
+	w.replaceVictims()
 }
 
 func isLeaving(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating }
@@ -206,7 +225,9 @@ func (w *world) cycle() bool {
 	}
 	var changes []string
 	for d, err := range w.cluster.Schedule(w.Context(), w.now, w.adjust) {
-		w.must(err)
+		if w.must(err); w.judge != nil {
+			w.judge(d)
+		}
 		for _, p := range slices.Concat(d.Start, d.Stop, d.Nominated) {
 			w.stored[p.Name] = p
 			changes = append(changes, fmt.Sprintf("%s:%s/%s/%d", p.Name, p.NodeName, p.NominatedNode, p.Termination))
@@ -236,6 +257,11 @@ func (w *world) interfere(d *preemption.Decision) {
 			}
 			w.stored[p.Name] = undone
 		}
+		if w.isLively && len(d.Start) > 0 && luck == 0 { // the start has failed because of the node
+			n := *w.cluster.Node(d.Start[0].NodeName)
+			n.Unschedulable = true
+			w.must(w.cluster.UpdateNode(&n))
+		}
 	case luck == 4:
 		n := *w.state.Nodes[w.rng.IntN(len(w.state.Nodes))]
 		n.Unschedulable = w.rng.IntN(3) == 0
@@ -253,8 +279,11 @@ func (w *world) interfere(d *preemption.Decision) {
 
 // play runs a world that gets fuller and fuller, and calls afterCycle if that is not nil.
 func (w *world) play(afterCycle func()) *world {
-	for cycle := range 40 {
+	for cycle := range cmp.Or(w.busyCycles, 40) {
 		w.advance(true)
+		if w.crashes && w.rng.IntN(20) == 0 {
+			w.restart()
+		}
 		if w.rng.IntN(3) > 0 {
 			w.submit(fmt.Sprint("j", w.rng.IntN(100), "-", cycle))
 		}

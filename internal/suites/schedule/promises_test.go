@@ -1,0 +1,140 @@
+package schedule_test
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/internal/testkit/size"
+)
+
+// These tests state what docs/scheduling.md promises over time. Their judges read only the platform's records.
+
+// inLivelyWorlds calls a test for each world. It fails if none of them has counted the situation that the promise is about.
+func inLivelyWorlds(t *testing.T, s scheduler, situation string, test func(*world)) map[string]int {
+	t.Parallel()
+	count := make(map[string]int)
+	s.isLively = true
+	for i := range uint64(size.Of(320, 4000)) {
+		test(newWorld(t, *firstSeed+i, s, count))
+	}
+	if t.Log(count); count[situation] == 0 {
+		t.Errorf("no world has %q, so the check is idle", situation)
+	}
+	return count
+}
+
+func TestEvictionsEndIfNoNewWorkArrives(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "victims", func(w *world) {
+		if w.play(w.checkNodes); !w.evictionsEnd() {
+			w.Errorf("seed %d with %+v: the evictions never end: %v", w.seed, w.traits, w.log[len(w.log)-10:])
+		}
+	})
+}
+
+// evictionsEnd wants ten minutes without a victim. The slowest pod is stuck after nine.
+func (w *world) evictionsEnd() bool {
+	for cycle, calm := 0, 0; calm < 60; cycle++ {
+		victims := w.count["victims"]
+		w.advance(false)
+		w.cycle()
+		if calm++; w.count["victims"] > victims {
+			if calm = 0; cycle > 360 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func TestNobodyEvictsWhileVictimsOfThreeOfItsDecisionsAreStuck(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "turns after three stuck decisions", func(w *world) {
+		isStuck := func(p *preemption.Pod) bool {
+			return w.stored[p.Name] != nil && w.now.Sub(p.TerminatesAt) > 2*time.Minute+max(-w.behind, 0)
+		}
+		var decisions map[string][]*preemption.Decision // by group, or by name for a single pod
+		var since *preemption.Cluster
+		w.judge = func(d *preemption.Decision) {
+			if since != w.cluster { // a restart forgets the count
+				decisions, since = make(map[string][]*preemption.Decision), w.cluster
+			}
+			job, stuck := cmp.Or(d.Pods[0].Group, d.Pods[0].Name), 0
+			for _, earlier := range decisions[job] {
+				if slices.ContainsFunc(earlier.Stop, isStuck) {
+					stuck++
+				}
+			}
+			if stuck >= 3 {
+				if w.count["turns after three stuck decisions"]++; len(d.Stop) > 0 {
+					w.Errorf("seed %d: %s evicts %v, although victims of %d of its decisions are stuck", w.seed, job, d.Stop, stuck)
+				}
+			}
+			if len(d.Stop) > 0 {
+				decisions[job] = append(decisions[job], d)
+			}
+		}
+		if w.nothingEnds {
+			w.play(nil).evictionsEnd()
+		}
+	})
+}
+
+func TestARestartedJobEvictsNobodyIfItsOldPodsLeaveItEnough(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "turns with enough room coming", func(w *world) {
+		if w.settings == 1 || w.settings == 5 { // these turn the waiting off
+			w.settings = 0
+		}
+		w.constrained = false // the judge knows only resources
+		w.judge = func(d *preemption.Decision) {
+			if !w.oldPodsLeaveEnough(d.Pods) {
+				return
+			}
+			if w.count["turns with enough room coming"]++; len(d.Stop) > 0 {
+				w.Errorf("seed %d with %+v: after %v, %v evict %v", w.seed, w.traits, w.now.Sub(noon), d.Pods, d.Stop)
+			}
+		}
+		w.play(nil)
+	})
+}
+
+// oldPodsLeaveEnough reports whether each pod fits on its predecessor's node once the predecessors that are not overdue are
+// gone. All other pods and nominees keep their room.
+func (w *world) oldPodsLeaveEnough(pods []*preemption.Pod) bool {
+	own, isLeaving, nodes := make(map[string]bool), make(map[string]bool), make(map[string]string)
+	for _, p := range pods {
+		old := w.predecessor[p.Name]
+		if old == nil {
+			return false
+		}
+		own[p.Name], nodes[p.Name], isLeaving[old.Name] = true, old.NodeName, w.now.Sub(old.TerminatesAt) <= 10*time.Second
+	}
+	return !slices.ContainsFunc(w.state.Nodes, func(n *preemption.Node) bool {
+		gpus, memory := w.free(n, func(p *preemption.Pod) bool { return !isLeaving[p.Name] })
+		isUsed := false
+		for _, p := range w.stored {
+			if nodes[p.Name] == n.Name || !own[p.Name] && p.NominatedNode == n.Name {
+				gpus, memory, isUsed = gpus-p.Requests[gpu], memory-p.Requests["memory"], isUsed || own[p.Name]
+			}
+		}
+		return isUsed && (gpus < 0 || memory < 0)
+	})
+}
+
+func TestARefusedPodKeepsNoNomination(t *testing.T) {
+	inLivelyWorlds(t, scheduler{undoes: true}, "refusals of nominees", func(w *world) {
+		w.judge = func(d *preemption.Decision) {
+			for _, p := range d.Pods {
+				if d.Refusal == "" || w.stored[p.Name].NominatedNode == "" {
+					continue
+				}
+				w.count["refusals of nominees"]++
+				if !slices.ContainsFunc(d.Nominated, func(n *preemption.Pod) bool { return n.Name == p.Name && n.NominatedNode == "" }) {
+					w.Errorf("seed %d: %s keeps its node, although it is refused: %s", w.seed, p.Name, d.Refusal)
+				}
+			}
+		}
+		w.play(nil)
+	})
+}
