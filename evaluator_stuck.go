@@ -64,3 +64,32 @@ func (s stuckPods) callerWouldNotice(p *Pod, on *Node) bool {
 	overdue.TerminatesAt = p.TerminatesAt.AddDate(-100, 0, 0)
 	return s.byCaller(&overdue, on)
 }
+
+// A preemptor whose victims hang evicts others. If those hang too, the cause is probably no node, but a clock or a controller.
+// So it evicts nobody more while victims of three of its decisions are stuck. That count holds whatever the clocks say.
+const (
+	mostStuckDecisions = 3
+	reasonStuckVictims = "it evicts nobody more, because victims of three of its decisions are stuck: " +
+		"remove those pods, or correct the clock that dates them"
+)
+
+// stopEvictions reports whether a pod or gang has that many decisions with stuck victims.
+func (s stuckPods) stopEvictions(c *Cluster, members []*Pod) bool {
+	if s.dueBefore.IsZero() && s.byCaller == nil {
+		return false
+	}
+	decisions, stuck := c.victimsByDecision(members), 0
+	if len(decisions) < mostStuckDecisions {
+		return false
+	}
+	for _, victims := range decisions {
+		if slices.ContainsFunc(victims, func(id int32) bool { return s.has(c.pods.at(id).pod, c.slotOf(id).node) }) {
+			stuck++
+		}
+	}
+	return stuck >= mostStuckDecisions
+}
+
+func onlyTerminating(_ *Pod, v *Victim, _ *Node) bool {
+	return !slices.ContainsFunc(v.Pods, func(p *Pod) bool { return p.Termination == NotTerminating })
+}

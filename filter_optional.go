@@ -88,6 +88,9 @@ func (c Cause) String() string {
 	case CauseAntiAffinity:
 		return fmt.Sprintf("the pod's anti-affinity matches %s in %s", c.Pod, domain)
 	case CauseExistingAntiAffinity:
+		if c.Pod != nil && len(c.Pod.constraints().PodAntiAffinity) == 0 {
+			return fmt.Sprintf("the topology spread of the nominated pod %s leaves no place in %s", c.Pod, domain)
+		}
 		return fmt.Sprintf("the anti-affinity of %s in %s matches the pod", c.Pod, domain)
 	case CauseSkew:
 		return fmt.Sprintf("%s would have a skew of %d, above maxSkew %d%s", domain, c.Skew, c.MaxSkew, counting)

@@ -22,6 +22,26 @@ type NamespaceView interface {
 	NamespaceLabels() map[string]map[string]string
 }
 
+// A repellingView knows which nominees a pod has to keep away from, as a [Cluster] does.
+type repellingView interface {
+	// repellingNominees returns those to which the pod's own anti-affinity applies, and the terms of those that repel it.
+	// The gang is nil for a single pod. Shown is what the filter sees, which may have fewer nodes and nominees.
+	repellingNominees(p *Pod, g *Gang, shown View) (avoided countedNominees, repellers []repeller)
+}
+
+func repellingNomineesIn(shown View, p *Pod, g *Gang) (avoided countedNominees, repellers []repeller) {
+	for view := shown; ; {
+		switch v := view.(type) {
+		case repellingView:
+			return v.repellingNominees(p, g, shown)
+		case derivedView:
+			view = v.DerivedFrom()
+		default:
+			return nil, nil
+		}
+	}
+}
+
 // A ReleaseView is a [View] that pins a release, as a [Cluster] does. The built-in filters follow
 // that release, and the newest one for other views.
 type ReleaseView interface {

@@ -1,15 +1,6 @@
 package preemption
 
-import (
-	"strings"
-
-	"example.com/preemption/internal/waiting"
-)
-
 // This file keeps [Cluster.Schedule] from spoiling a plan of the package relocate.
-
-// isStandIn reports whether a pending pod only holds the room for a moved pod's replacement. The caller's platform does not know it.
-func (p *Pod) isStandIn() bool { return strings.HasSuffix(p.Name, waiting.StandInSuffix) }
 
 // groupsBeingMoved returns the atomic groups that still lack a replacement, or whose moved pods are still stopping.
 func (s *scheduling) groupsBeingMoved(standIns []*Pod) map[groupKey]bool {

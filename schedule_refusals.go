@@ -90,12 +90,12 @@ func (m *refusals) termsOf(a *applicant, e *Evaluator) (terms, bool) {
 	return t, true
 }
 
-// standsApart reports whether an applicant has room of its own, or a group that has a say in its decision.
+// standsApart reports whether an applicant has room or victims of its own, or a group that has a say in its decision.
 func (c *Cluster) standsApart(a *applicant) bool {
 	if g := a.group; g != nil && (g.Parent != "" || g.elastic() || len(c.inGroup[objectKey{g.Namespace, g.Name}]) > 0) {
 		return true
 	}
-	return slices.ContainsFunc(a.pods, func(p *Pod) bool {
+	return len(c.victimsByDecision(a.pods)) > 0 || slices.ContainsFunc(a.pods, func(p *Pod) bool {
 		return p.Queue != a.pods[0].Queue || len(c.nominations) > 0 && c.nominationOf(p) != ""
 	})
 }
@@ -219,17 +219,14 @@ func (m *refusals) looksTheSame(a, b *Pod, ownKeys map[string]bool) bool {
 	return true
 }
 
-// avoidedKeys returns the label keys that the anti-affinity of a bound or nominated pod reads.
+// avoidedKeys returns the label keys that the anti-affinity of a bound or nominated pod reads, or a nominee's spread.
 func (c *Cluster) avoidedKeys() map[string]bool {
 	keys := make(map[string]bool)
-	for _, terms := range c.topology.terms {
-		for _, shared := range terms {
-			shared.term.Selector.addKeys(keys)
-		}
-	}
-	for id := range c.nominations {
-		for _, term := range c.pods.at(id).pod.constraints().PodAntiAffinity {
-			term.Selector.addKeys(keys)
+	for _, index := range []termIndex{c.topology.ofBound, c.topology.ofNominees} {
+		for _, terms := range index.terms {
+			for _, shared := range terms {
+				shared.term.Selector.addKeys(keys)
+			}
 		}
 	}
 	return keys

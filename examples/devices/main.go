@@ -9,7 +9,7 @@
 //  1. A nominee holds its device from the decision on. Otherwise the next pod takes it. After Commit, pass
 //     Cluster.Nominate a copy of the pod that records the device. The filter counts the devices of all pods that it
 //     is shown, nominated and terminating ones too. A pod that loses its nomination, as those in ClearNominations
-//     do, gives up its device.
+//     and the rest of their gangs do, gives up its device.
 //  2. Choose the device among the pods that stay. The result names no device, so call the allocator again. Give it
 //     the other nominees, and the node's pods except those in Delete and Terminating. Only if that fails, leave out
 //     the nominees of lower priority.

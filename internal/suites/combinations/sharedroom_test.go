@@ -157,16 +157,14 @@ func TestAWaitClearsANomineeThatCannotStartBesideIt(t *testing.T) {
 	}
 }
 
-// The room beside high suffices for one member of the job. docs/gangs.md says what the caller has to do then.
+// The room beside high suffices for one member of the job.
 func TestAGangThatLosesOneNominationPlansAnewWithoutTheOthers(t *testing.T) {
 	job := gang("job", 50, nominee("job0", "ads", "a1", 50, gpus(3)), nominee("job1", "ads", "a1", 50, gpus(3)))
 	others := list(evicted(pod("victim", "web", "a1", 0, gpus(8))), pod("borrower", "web", "a2", 0, gpus(8)))
 	c := twoTeams(t, machines("a1", "a2"), append(others, job.Members...)...)
 	want(t, "SetPodGroup", c.SetPodGroup(group("job", 0)), nil)
 	askAndCommit(t, c, pod("high", "ads", "", 100, gpus(4)))
-	want(t, "the nominees", nomineesOf(c, "a1"), "high job0")
-
-	want(t, "Nominate", c.Nominate(job.Members[0], ""), nil)
+	want(t, "the nominees", nomineesOf(c, "a1"), "high")
 	wantDeleted(t, askPlanners(t, byDefault, c, job), "borrower")
 }
 

@@ -269,6 +269,11 @@ func (s *rollouts) checkWait(g *preemption.Gang, r *preemption.GangResult, nomin
 				free -= p.Requests["gpu"]
 			}
 		}
+		for name, node := range nominatedBefore { // these lost their room only with the rest of their gang
+			if p := s.cluster.Pod(cleared.Namespace, name); node == n.Name && s.nominations()[name] == "" && !slices.Contains(r.ClearNominations, p) {
+				free -= p.Requests["gpu"]
+			}
+		}
 		if cleared.Requests["gpu"] <= free {
 			s.t.Fatalf("seed %d: %s only waits, but clears %s, for which %s still has room", s.seed, g.Name, cleared, n.Name)
 		}

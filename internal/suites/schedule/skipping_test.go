@@ -224,12 +224,12 @@ func TestARefusalRulesOutNoPodThatAnExtenderAccepts(t *testing.T) {
 	s.expect("stop batch")
 }
 
-// The first gang lacks a replacement, so its refusal says nothing about the free node.
+// The first gang may lack a replacement, so it only holds one of the two free nodes.
 func TestAnIncompleteGangRulesOutNoOther(t *testing.T) {
 	old := pod("old", 1, "n0")
 	old.Group, old.Termination, old.TerminatesAt = "a", preemption.TerminatingByPreemption, noon
-	s := newScene(t, 2, old)
+	s := newScene(t, 3, old)
 	s.gang(preemption.PodGroup{Name: "a"}, 1, 1)
 	s.gang(preemption.PodGroup{Name: "b"}, 1, 1)
-	s.expect("b0 on n1")
+	s.expect("b0 on n2")
 }

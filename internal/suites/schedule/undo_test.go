@@ -84,3 +84,26 @@ func TestUndoOfAVictimThatRunsAgainOrIsGoneIsStale(t *testing.T) {
 		}
 	})
 }
+
+// The first decision is taken back, by Undo or by an update, and the second repeats it.
+func TestALateUndoLeavesALaterDecisionAlone(t *testing.T) {
+	for name, tt := range map[string]struct {
+		nodes    int
+		want     string
+		byUpdate bool
+	}{"a start": {2, "api on n1", false}, "an eviction": {1, "stop batch", false}, "an eviction that an update took back": {1, "stop batch", true}} {
+		s := newScene(t, tt.nodes, pod("batch", 1, "n0"), pod("api", 9, ""))
+		var first *preemption.Decision
+		s.expect(tt.want, func(d *preemption.Decision) { first = d })
+		p := slices.Concat(first.Start, first.Stop)[0]
+		if tt.byUpdate {
+			s.must(s.UpdatePod(pod("batch", 1, "n0")))
+		} else {
+			s.must(first.Undo(p))
+		}
+		s.expect(tt.want)
+		if err := first.Undo(p); !errors.Is(err, preemption.ErrStale) {
+			t.Errorf("%s: the late Undo returns %v", name, err)
+		}
+	}
+}

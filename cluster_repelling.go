@@ -1,0 +1,120 @@
+package preemption
+
+import "slices"
+
+// The pod db avoids web, so it evicts the replica of web on node a. If the replacement then started on a, db would evict that
+// too, and so on for ever. So a pod keeps out of the domain of a nominee that would have to evict it. [InterPodAffinity] applies
+// this, and takes such a nominee for a bound pod. The nominee's spread counts as an anti-affinity if the pod would break it.
+
+// termsOfNominee returns the terms by which a nominee may come to evict the pods that they select.
+func termsOfNominee(p *Pod) []PodAffinityTerm {
+	terms := slices.Clip(p.constraints().PodAntiAffinity)
+	for _, spread := range p.constraints().TopologySpread {
+		terms = append(terms, spread.asAntiAffinityOf(p))
+	}
+	return terms
+}
+
+func (c *TopologySpreadConstraint) asAntiAffinityOf(p *Pod) PodAffinityTerm {
+	return PodAffinityTerm{TopologyKey: c.TopologyKey, Selector: c.termFor(p).selector}
+}
+
+// A newcomer is a pod that is to be placed, together with the other members of its gang.
+type newcomer struct {
+	*Pod
+	cluster     *Cluster
+	shown       View
+	priority    int32
+	members     []*Pod
+	isMember    func(*Pod) bool
+	isNominated bool
+}
+
+// repellingNominees makes the cluster a [repellingView].
+func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided countedNominees, repellers []repeller) {
+	avoidsOthers := len(p.constraints().PodAntiAffinity) > 0
+	if len(c.nominations) == 0 || !c.follows(nomineesRepel) || !avoidsOthers && len(c.topology.ofNominees.terms) == 0 {
+		return nil, nil
+	}
+	n := &newcomer{Pod: p, cluster: c, shown: shown, priority: c.nomineePriority(p), members: []*Pod{p}, isMember: func(other *Pod) bool { return samePod(p, other) }}
+	if g != nil {
+		n.priority, n.members = max(n.priority, g.Priority), g.Members
+		n.isMember = func(other *Pod) bool {
+			return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, other) })
+		}
+	}
+	n.isNominated = c.nominationOf(n.members[0]) != ""
+	if avoidsOthers {
+		avoided = n.nominees(n.mayBeEvictedBy)
+	}
+	return avoided, n.repellers()
+}
+
+// mayBeEvictedBy reports whether a nominee is higher, or may reclaim from the newcomer. Of two teams' nominees only the
+// higher one repels, or each would keep the other from starting.
+func (n *newcomer) mayBeEvictedBy(nominee *Pod) bool {
+	mayReclaim := nominee.Queue != n.Queue && n.priority < criticalPriority && !n.isNominated
+	return mayReclaim || n.cluster.nomineePriority(nominee) > n.priority
+}
+
+// nominee returns a nominated pod with its node among those shown. It reports false for a member, and for one that will not start.
+func (n *newcomer) nominee(id int32, passes func(*Pod) bool) (countedNominee, bool) {
+	c := n.cluster
+	p := c.pods.at(id).pod
+	if !passes(p) || p.Termination != NotTerminating || n.isMember(p) {
+		return countedNominee{}, false
+	}
+	s, nodes := c.byName[c.nominations[id]], n.shown.Nodes()
+	if s == nil || !slices.Contains(n.shown.NominatedTo(s.name), p) {
+		return countedNominee{}, false
+	}
+	node := s.index
+	if node >= len(nodes) || nodes[node] != s.node {
+		node = slices.Index(nodes, s.node)
+	}
+	return countedNominee{p, node}, node >= 0
+}
+
+func (n *newcomer) nominees(passes func(*Pod) bool) (found countedNominees) {
+	for id := range n.cluster.nominations {
+		if x, ok := n.nominee(id, passes); ok {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+// repellers returns terms of nominees, among them all that the newcomer must not match in their domains.
+func (n *newcomer) repellers() (found []repeller) {
+	var spreads []*preparedSpread // siblings share these, because preparing one reads all nodes
+	for shared := range n.cluster.topology.ofNominees.thatMayMatch(n.Pod) {
+		for id := range shared.pods {
+			x, ok := n.nominee(id, n.mayBeEvictedBy)
+			if !ok {
+				continue
+			}
+			found = appendRepellers(found, x.pod, x.node)
+			for k, spread := range x.pod.constraints().TopologySpread {
+				term := spread.termFor(x.pod)
+				if !term.matches(n.Pod) {
+					continue
+				}
+				i := slices.IndexFunc(spreads, func(s *preparedSpread) bool { return s.servesFor(x.pod) })
+				if i < 0 {
+					started := n.nominees(func(*Pod) bool { return true }).addedTo(topologyOf(n.shown))
+					i, spreads = len(spreads), append(spreads, newPreparedSpread(x.pod, n.shown, started))
+				}
+				if spreads[i].spreads[k].breaksWith(len(keep(n.members, term.matches)), x.node) {
+					found = append(found, repeller{new(spread.asAntiAffinityOf(x.pod)), x.pod.Namespace, func(visit func(*Pod, int)) { visit(x.pod, x.node) }})
+				}
+			}
+		}
+	}
+	return found
+}
+
+// breaksWith reports whether so many more pods in a node's domain would keep out a nominee that the spread counts already.
+func (s *spread) breaksWith(pods, node int) bool {
+	domain := s.ofNode[node]
+	return s.countsPods && domain != noDomain && s.skew(domain, []domainChange{{domain, int32(pods - s.self)}}) > int(s.constraint.MaxSkew)
+}

@@ -1,0 +1,129 @@
+package schedule_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+	"example.com/preemption/preemptiontest"
+)
+
+func apartFrom(app, key string) *preemption.Constraints {
+	selector := &preemption.Selector{MatchLabels: map[string]string{"app": app}}
+	return &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: key, Selector: selector}}}
+}
+
+func spreadOverZones(maxSkew int32) *preemption.Constraints {
+	return &preemption.Constraints{TopologySpread: []preemption.TopologySpreadConstraint{
+		{TopologyKey: "zone", MaxSkew: maxSkew, Selector: &preemption.Selector{MatchLabels: web}},
+	}}
+}
+
+// Each of three nodes has room, and runs one replica of web. The pod db will not run near web.
+func TestAVictimsReplacementKeepsAwayFromItsPreemptor(t *testing.T) {
+	withSecondNodes := func(s *platform) {
+		for i := range 3 {
+			s.addNode(fmt.Sprint("m", i), fmt.Sprint(i), preemption.Resources{gpu: 8})
+		}
+	}
+	for name, vary := range map[string]func(s *platform, db *preemption.Pod, webs []*preemption.Pod){
+		"a pod": func(*platform, *preemption.Pod, []*preemption.Pod) {},
+		"a gang": func(s *platform, db *preemption.Pod, _ []*preemption.Pod) {
+			s.job(inGroup("db", db), 0)
+		},
+		"a zone with a second node": func(s *platform, db *preemption.Pod, _ []*preemption.Pod) {
+			withSecondNodes(s)
+			db.Constraints = apartFrom("web", "zone")
+		},
+		"a pod that reclaims": func(s *platform, db *preemption.Pod, _ []*preemption.Pod) {
+			s.guarantee("data", preemption.Resources{gpu: 8})
+			db.Queue, db.Priority = "data", 0
+		},
+		"the replacement is a gang": func(s *platform, _ *preemption.Pod, webs []*preemption.Pod) {
+			for _, p := range webs { // an elastic gang does not wait for its old pods to end
+				p.Group = p.Name
+				s.must(s.SetPodGroup(&preemption.PodGroup{Name: p.Name, DisruptionMode: preemption.DisruptAll, MinCount: 1}))
+			}
+		},
+		"web avoids db": func(s *platform, db *preemption.Pod, webs []*preemption.Pod) {
+			withSecondNodes(s)
+			db.Constraints = nil
+			for _, p := range webs {
+				p.Constraints = apartFrom("db", "zone")
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, db := newPlatform(t, 3), ofService("db", sized(2, "db", 9, ""))
+			s.replaces, db.Constraints = true, apartFrom("web", "host")
+			var webs []*preemption.Pod
+			for _, n := range s.Nodes() {
+				webs = append(webs, ofService("web", sized(1, "web-"+n.Name, 0, n.Name)))
+			}
+			vary(s, db, webs)
+			s.add(append(webs, db)...)
+			s.play(5 * time.Minute)
+			s.want(1, db, s.Pod("", "again-1"))
+		})
+	}
+}
+
+// The new revision of web is higher, and its spread also counts the old one. The second zone is full of higher pods.
+func TestAVictimsReplacementKeepsItsPreemptorsSpread(t *testing.T) {
+	s, fresh := newPlatform(t, 2), ofService("web", sized(8, "new", 9, ""))
+	s.addNode("m0", "0", preemption.Resources{gpu: 8})
+	s.replaces, fresh.Constraints = true, spreadOverZones(1)
+	s.add(ofService("web", sized(8, "old", 0, "n0")), ofService("web", sized(8, "second", 0, "")), sized(8, "higher", 20, "n1"), fresh)
+	s.play(5 * time.Minute)
+	s.want(1, fresh)
+}
+
+// The nominee waits on n0, and its zone has an empty second node. The other zone is full.
+func TestOnlyANomineeThatWouldEvictAPodRepelsIt(t *testing.T) {
+	for name, tt := range map[string]struct {
+		nominee                *preemption.Constraints
+		app                    string
+		priority               int32
+		members                int
+		asKubeScheduler, start bool
+	}{
+		"its anti-affinity matches":             {nominee: apartFrom("web", "zone"), app: "web"},
+		"it avoids another service":             {nominee: apartFrom("web", "zone"), app: "api", start: true},
+		"it avoids the service only by host":    {nominee: apartFrom("web", "host"), app: "web", start: true},
+		"it is no higher":                       {nominee: apartFrom("web", "zone"), app: "web", priority: 9, start: true},
+		"kube-scheduler overlooks it":           {nominee: apartFrom("web", "zone"), app: "web", asKubeScheduler: true, start: true},
+		"its spread is at the limit":            {nominee: spreadOverZones(1), app: "web"},
+		"its spread has a place left":           {nominee: spreadOverZones(2), app: "web", start: true},
+		"its spread has one place for two":      {nominee: spreadOverZones(2), app: "web", members: 2},
+		"its spread has two places for a gang":  {nominee: spreadOverZones(3), app: "web", members: 2, start: true},
+		"its spread does not count the service": {nominee: spreadOverZones(1), app: "api", start: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, nominee, victim := newPlatform(t, 2), ofService("web", sized(8, "nominee", 9, "")), deleted(sized(8, "victim", 0, "n0"), noon.Add(time.Minute))
+			s.addNode("m0", "0", preemption.Resources{gpu: 2, preemption.PodCount: 110})
+			nominee.Constraints, nominee.NominatedNode, victim.Termination = tt.nominee, "n0", preemption.TerminatingByPreemption
+			s.add(nominee, victim, sized(8, "higher", 20, "n1"))
+			like := ofService(tt.app, sized(1, "other", tt.priority, ""))
+			if tt.members > 0 {
+				like.Group = "other"
+			}
+			others, state := s.job(like, max(tt.members, 1)), s.State()
+			state.AsKubeScheduler = tt.asKubeScheduler
+			if s.rebuild(state); tt.members == 0 {
+				r, err := new(preemption.Evaluator).Preempt(t.Context(), s.Cluster, others[0])
+				s.must(err)
+				s.must(preemptiontest.CheckResult(s.Cluster, nil, others[0], r, preemptiontest.Settings{}))
+			}
+			if s.play(time.Second); (s.nodesOf(others...) != nil) != tt.start {
+				t.Errorf("it runs on %v", s.nodesOf(others...))
+			}
+		})
+	}
+}
+
+func (s *scene) rebuild(state preemption.ClusterState) {
+	var err error
+	s.Cluster, err = preemption.NewCluster(state)
+	s.must(err)
+}

@@ -1,0 +1,16 @@
+package preemption
+
+// These are the rules that the project's other packages ask a cluster for, so that they need not restate them. The package
+// internal/unpublished says how they are called.
+
+// StuckPods returns a test for the terminating pods whose room nobody may count on.
+func (clusterRules) StuckPods(c *Cluster) func(*Pod) bool {
+	due := c.stuckBefore()
+	return func(p *Pod) bool { return p.wasDueBefore(due) }
+}
+
+// Within returns the key of the label in one of whose domains [Cluster.Schedule] starts a pod's gang, or "".
+func (clusterRules) Within(c *Cluster, p *Pod) string { return c.belongingOf(p).within() }
+
+// HoldEveryPod tells a cluster that a pod which it lacks has been deleted, so that no commit may add one.
+func (clusterRules) HoldEveryPod(c *Cluster) { c.holdsEveryPod = true }
