@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/unpublished"
 )
 
 // A job is the gang that is to start.
@@ -52,6 +53,11 @@ func validateJob(g *preemption.Gang) error {
 // addJob takes the members out of the draft's cluster, so that the search can put them in. The cluster validates
 // them on the way.
 func (d *draft) addJob(g *preemption.Gang) error {
+	if g.Within == "" {
+		confined := *g
+		confined.Within = unpublished.Of(d.cluster).Within(d.cluster, g.Members[0])
+		g = &confined
+	}
 	d.job = &job{Gang: g, known: make(map[name]bool)}
 	nominees := make(map[name]bool)
 	for _, s := range d.sites {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/unpublished"
 )
 
 // criticalPriority is the lowest priority of a system-critical pod.
@@ -32,12 +33,13 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	if err := d.addJob(g); err != nil || d.job.nominated {
 		return d, err
 	}
+	isStuck := unpublished.Of(c).StuckPods(c)
 	for _, s := range d.sites {
 		if d.failed() {
 			return nil, d.err
 		}
 		for _, p := range c.PodsOn(s.Node) {
-			d.addBound(p, s)
+			d.addBound(p, s, isStuck(p))
 		}
 		for _, p := range c.NominatedTo(s.Name) {
 			bound := restarted(p, s.Name)
@@ -58,8 +60,8 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 }
 
 // addBound adds a pod that is running or terminating.
-func (d *draft) addBound(bound *preemption.Pod, s *site) {
-	accepted := d.mover.Movable(bound)
+func (d *draft) addBound(bound *preemption.Pod, s *site, isStuck bool) {
+	accepted := d.mover.Movable(bound) && !isStuck
 	switch {
 	case bound.Termination == preemption.NotTerminating:
 		p := d.addResident(bound, s)
@@ -104,6 +106,9 @@ func (d *draft) enter(p *pod) {
 // addRunning records what protects a running pod. The job's members have been entered by then.
 func (d *draft) addRunning(p *pod) {
 	if g := p.group; g != nil {
+		if g.within == "" {
+			g.within = unpublished.Of(d.cluster).Within(d.cluster, p.Pod)
+		}
 		if g.within == "" && d.mover.Within != nil {
 			g.within = d.mover.Within(p.Pod)
 		}

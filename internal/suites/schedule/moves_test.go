@@ -97,3 +97,49 @@ func TestAnElasticJobGrowsWhileOneOfItsPodsIsMoved(t *testing.T) {
 	s.add(standIn)
 	s.expect("w0 on n1")
 }
+
+// The pod large needs all of n0, and the other nodes have 4 GPUs each.
+func TestAPlanKeepsTheClustersRules(t *testing.T) {
+	gang := func(s *platform) {
+		s.job(inGroup("old", sized(4, "old", 5, "n0")), 2)
+		s.must(s.SetPodGroup(&preemption.PodGroup{Name: "old", DisruptionMode: preemption.DisruptAll, Within: "zone"}))
+	}
+	dueAt := func(due time.Time) func(*platform) {
+		return func(s *platform) { s.add(deleted(sized(4, "old", 5, "n0"), due), sized(4, "notebook", 5, "n0")) }
+	}
+	for name, tt := range map[string]struct {
+		add     func(*platform)
+		zones   []string
+		hasPlan bool
+	}{
+		"a job would move to two zones": {gang, []string{"1", "2"}, false},
+		"a job can move to one zone":    {gang, []string{"1", "2", "2"}, true},
+		"a pod is stuck":                {dueAt(noon.Add(-24 * time.Hour)), []string{"1"}, false},
+		"a pod is a minute late":        {dueAt(noon.Add(-time.Minute)), []string{"1"}, true},
+	} {
+		s := newPlatform(t, 1)
+		for i, zone := range tt.zones {
+			s.addNode(fmt.Sprint("m", i), zone, preemption.Resources{gpu: 4})
+		}
+		tt.add(s)
+		s.SetNow(noon)
+		mover := relocate.Mover{Movable: func(*preemption.Pod) bool { return true }}
+		plan, err := mover.Plan(t.Context(), s.Cluster, &preemption.Gang{Members: []*preemption.Pod{sized(8, "large", 5, "")}})
+		if s.must(err); (plan != nil) != tt.hasPlan {
+			t.Errorf("%s: the plan is %v", name, plan)
+		}
+	}
+}
+
+// The job's group has Within, and its Gang has not. Its members would fit in two zones without any move.
+func TestAPlanKeepsItsOwnJobInOneDomain(t *testing.T) {
+	s := newPlatform(t, 2)
+	s.add(sized(4, "a", 5, "n0"), sized(4, "b", 5, "n1"))
+	members := s.job(inGroup("train", sized(4, "train", 5, "")), 2)
+	s.must(s.SetPodGroup(&preemption.PodGroup{Name: "train", DisruptionMode: preemption.DisruptAll, Within: "zone"}))
+	mover := relocate.Mover{Movable: func(*preemption.Pod) bool { return true }}
+	plan, err := mover.Plan(t.Context(), s.Cluster, &preemption.Gang{Members: members})
+	if s.must(err); plan == nil || plan.Assignments[0].Node != plan.Assignments[1].Node {
+		t.Errorf("the plan is %v", plan)
+	}
+}
