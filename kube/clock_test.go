@@ -137,3 +137,34 @@ func TestATrackersTimeRunsWithoutEvents(t *testing.T) {
 		wantAfterAnHour(n.CreationTimestamp.Add(time.Hour))
 	})
 }
+
+// The urgent pod needs a whole node. Its victims end after 30 seconds, and the scheduler's own clock is five minutes ahead.
+func TestScheduleWithAClockThatIsAheadClearsAtMostTwoNodes(t *testing.T) {
+	inLab(t, "five minutes", func(l *lab) {
+		l.schedulersServer, l.othersServer = -5*time.Minute, -5*time.Minute
+		l.webs(20)
+		urgent := l.pod("ReplicaSet", "api-0", 4, 0)
+		*urgent.Spec.Priority = 1000
+		l.put(urgent)
+		for range 25 {
+			var d *preemption.Decision
+			l.withCluster(func(c *preemption.Cluster) {
+				for first, err := range c.Schedule(l.t.Context(), time.Now(), nil) {
+					l.check(err)
+					d = first
+					break // the others are the victims' replacements
+				}
+			})
+			for _, p := range d.Nominated {
+				l.change(p.Name, func(object *v1.Pod) { object.Status.NominatedNodeName = p.NominatedNode })
+			}
+			for _, p := range d.Stop {
+				l.evict(p)
+			}
+			time.Sleep(time.Second)
+		}
+		if len(l.evicted) == 0 || len(l.evicted) > 2 {
+			l.t.Errorf("the victims are %v", l.evicted)
+		}
+	})
+}

@@ -25,19 +25,14 @@ func Example_pass() {
 	}
 	evaluator := preemption.Evaluator{Filters: stable.Filters(), Budgets: preemption.BudgetsRespected}
 
-	for _, listed := range tracker.Pending("default-scheduler") {
+	for _, pod := range tracker.Pending("default-scheduler") {
 		tracker.Do(func(c *preemption.Cluster) {
-			pod := c.Pod(listed.Namespace, listed.Name)
-			gone := pod == nil || pod.UID != listed.UID || pod.Termination != preemption.NotTerminating
-			if gone || pod.NodeName != "" {
-				return // it has been deleted or bound since it was listed
-			}
 			result, err := evaluator.Preempt(ctx, c, pod)
 			if err == nil {
 				err = c.Commit(result)
 			}
 			if err != nil {
-				log.Print(err)
+				log.Print(err) // as for a pod that was deleted or bound since it was listed
 				return
 			}
 			fmt.Println(result.Outcome, result.Node, result.Delete)

@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/unpublished"
 )
 
 // A Tracker keeps a cluster up to date. It is an event handler for informers of
@@ -79,6 +80,7 @@ func NewTracker(release preemption.Release) (*Tracker, error) {
 	if err != nil {
 		return nil, err
 	}
+	unpublished.Of(cluster).HoldEveryPod(cluster)
 	t := &Tracker{
 		cluster: cluster, converter: Converter{Release: release}, changed: make(chan struct{}, 1),
 		objects: map[key]metav1.Object{}, order: map[key]int{}, bound: map[string]map[key]bool{},
