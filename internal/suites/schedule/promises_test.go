@@ -75,9 +75,11 @@ func TestNobodyEvictsWhileVictimsOfThreeOfItsDecisionsAreStuck(t *testing.T) {
 				decisions[job] = append(decisions[job], d)
 			}
 		}
-		if w.nothingEnds {
-			w.play(nil).evictionsEnd()
+		for _, p := range w.pods() {
+			w.hanging[p.Name] = true
 		}
+		w.nothingEnds, w.busyCycles = true, 3
+		w.play(nil).evictionsEnd()
 	})
 }
 

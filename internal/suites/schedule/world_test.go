@@ -45,9 +45,15 @@ type scheduler struct {
 	undoes bool
 	// isLively gives the world its controllers, and more constraints.
 	isLively bool
+	// queues replaces the drawn ones, and prioritize the drawn priority of each submitted pod. Both may be nil.
+	queues     func(*rand.Rand) []*preemption.Queue
+	prioritize func(*world, *preemption.Pod)
 }
 
-const kindsOfSettings = 8
+const (
+	kindsOfSettings = 8
+	department      = "ml" // the name of a queue that has children
+)
 
 func newWorld(t *testing.T, seed uint64, s scheduler, count map[string]int) *world {
 	w := &world{
@@ -67,6 +73,14 @@ func newWorld(t *testing.T, seed uint64, s scheduler, count map[string]int) *wor
 		w.teams = []string{"ads", "lab"}
 		for _, team := range w.teams {
 			w.state.Queues = append(w.state.Queues, &preemption.Queue{Name: team, Guarantee: preemption.Resources{gpu: 8 * w.rng.Int64N(4)}})
+		}
+	}
+	if s.queues != nil {
+		w.state.Queues, w.teams, w.settings = s.queues(w.rng), nil, 0
+		for _, q := range w.state.Queues {
+			if q.Name != department {
+				w.teams = append(w.teams, q.Name)
+			}
 		}
 	}
 	if w.hasPDB {
@@ -179,6 +193,9 @@ func (w *world) submit(job string) {
 		member.UID = member.Name
 		if !isGang && rng.IntN(3) == 0 {
 			member.Priority, member.Requests["memory"] = rng.Int32N(4), 1+rng.Int64N(8)
+		}
+		if w.prioritize != nil {
+			w.prioritize(w, member)
 		}
 		w.add(member)
 	}
