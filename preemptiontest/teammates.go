@@ -3,6 +3,7 @@ package preemptiontest
 import (
 	"cmp"
 	"math"
+	"math/big"
 	"slices"
 
 	"example.com/preemption"
@@ -31,7 +32,7 @@ func (t *tenants) prioritiesInTeams() map[*preemption.Pod]int32 {
 }
 
 // evictableTeammates lists what the gang could evict in a queue, whatever the priorities: Eligible accepts it, and so do
-// the PDBs, which are charged from the lowest priority upwards. An elastic group's pods go one by one.
+// respected PDBs, which are charged from the lowest priority upwards. An elastic group's pods go one by one.
 func (t *tenants) evictableTeammates(queue string) []teammate {
 	if list, known := t.lower[queue]; known {
 		return list
@@ -57,9 +58,10 @@ func (t *tenants) evictableTeammates(queue string) []teammate {
 	})
 	var gone []*preemption.Victim
 	release, pdbs := t.releaseForPDBs(t.cluster.Release(), t.evaluator), t.cluster.DisruptionBudgets()
+	isPreference := t.evaluator.Budgets != preemption.BudgetsRespected
 	for _, x := range all {
 		with := append(gone, x.Victim)
-		if t.accepts(x.Victim) && (len(pdbs) == 0 || release.CountViolations(with, pdbs) == 0) {
+		if t.accepts(x.Victim) && (len(pdbs) == 0 || isPreference || release.CountViolations(with, pdbs) == 0) {
 			gone, list = with, append(list, x)
 		}
 	}
@@ -84,11 +86,18 @@ func (t *tenants) rankProtects(victim []*preemption.Pod, gone podSet, placed []*
 	others := slices.DeleteFunc(t.left(nil), func(p *preemption.Pod) bool {
 		return gone[p] && p.Queue == queue && t.inTeam[p] >= priority
 	})
-	return t.fitsBesidePeers(victim, priority, others, placed)
+	return t.fitsBesidePeers(victim, priority, others, placed) && !t.rankYields(victim, t.left(gone), placed)
 }
 
-// fitsBesidePeers reports whether some pods of another queue would not borrow beside the others, if their lower
-// teammates were left out. That protects them only from a gang that needs a claim.
-func (t *tenants) fitsBesidePeers(pods []*preemption.Pod, priority int32, others, placed []*preemption.Pod) bool {
-	return t.needsClaim() && t.guaranteed(pods, t.useBy(t.withoutLowerTeammates(others, pods[0].Queue, priority)), placed)
+// rankYields reports whether the rank rule gives way for some pods of another queue. The pods that are left have to fill the
+// guarantee of each queue on their side, and the gang has to stay within its own.
+func (t *tenants) rankYields(pods, left, placed []*preemption.Pod) bool {
+	use, asked := t.useBy(left), slices.DeleteFunc(t.governed(pods), func(r string) bool { return !anyRequests(placed, r) })
+	fallsShort := func(queue string) bool {
+		fills := func(r string) bool {
+			return exceeds(new(big.Int).Sub(t.guarantee(queue, r), big.NewInt(1)), queue, r, use)
+		}
+		return !slices.ContainsFunc(t.counted(queue, pods), fills) || !slices.ContainsFunc(asked, fills)
+	}
+	return !slices.ContainsFunc(t.side(pods[0].Queue, t.home), fallsShort) && t.staysWithinGuarantee()
 }

@@ -62,7 +62,7 @@ func TestCheckGangFindsFaults(t *testing.T) {
 	}
 }
 
-// Ads is guaranteed 1 GPU, and only its low pod takes it over that.
+// Ads is guaranteed 1 GPU, and only its low pod takes it over that. The rule does not yield, because a higher pod of web is pending.
 func TestCheckResultKnowsTheRankRule(t *testing.T) {
 	gpu := preemption.Resources{"gpu": 1}
 	node := &preemption.Node{Name: "n", Allocatable: preemption.Resources{"gpu": 2}}
@@ -70,7 +70,7 @@ func TestCheckResultKnowsTheRankRule(t *testing.T) {
 	c, err := preemption.NewCluster(preemption.ClusterState{
 		Nodes:  []*preemption.Node{node},
 		Queues: []*preemption.Queue{{Name: "ads", Guarantee: gpu}, {Name: "web", Guarantee: gpu}},
-		Pods:   []*preemption.Pod{urgent, {Name: "low", Queue: "ads", NodeName: "n", Requests: gpu}},
+		Pods:   []*preemption.Pod{urgent, {Name: "low", Queue: "ads", NodeName: "n", Requests: gpu}, {Name: "ahead", Queue: "web", Priority: 500, Requests: gpu}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -78,3 +78,20 @@ func TestAPodWithoutAWantedDeviceIsNoLastResort(t *testing.T) {
 		wantAloneAndAsGang(t, byDefault, c, withCPUs(pod("new", "web", 100, 1, "")), victim, "")
 	}
 }
+
+// Only the pod on n0 makes room, and the rank rule yields for it. Given a plain borrower too, the placer is offered only that.
+func TestAPlacerIsOfferedProtectedPodsOnlyIfNoOthersMakeRoom(t *testing.T) {
+	for queue, deletes := range map[string]string{"": "other", "web": "urgent"} {
+		c := cluster(t, nodes(4, 4, 4), teams(4, 8),
+			pod("urgent", "ads", 900, 4, "n0"), pod("other", queue, 500, 4, "n1"), pod("low", "ads", 0, 4, "n2"))
+		g := &preemption.Gang{Name: "new", Priority: 100, Members: []*preemption.Pod{pod("new", "web", 100, 4, "")}}
+		notN2 := preemption.NodeFilter("NotN2", func(_ *preemption.Pod, n *preemption.Node) preemption.Status {
+			return map[string]preemption.Status{"n2": {Code: preemption.Unresolvable}}[n.Name]
+		})
+		placer := preemption.FirstNode(append(preemption.DefaultFilters(), notN2)...)
+		r, err := byDefault.PreemptGroup(fixture.Strict(t), c, g, preemption.GivenPlacement{Placer: placer})
+		if check(t, err); names(r.Delete) != deletes {
+			t.Errorf("it deletes %v, want %s", r.Delete, deletes)
+		}
+	}
+}

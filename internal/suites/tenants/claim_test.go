@@ -22,7 +22,8 @@ func TestAClaimCountsTheTeammatesThatCannotBeEvicted(t *testing.T) {
 	for allowed, victim := range []string{"", "borrower"} {
 		c := crowded(t)
 		protect(t, c, int32(allowed), "small")
-		wantAloneAndAsGang(t, byDefault, c, urgent, victim, "")
+		wantAloneAndAsGang(t, respectingPDBs, c, urgent, victim, "")
+		wantAloneAndAsGang(t, byDefault, c, urgent, "borrower", "") // a PDB is only a preference
 	}
 }
 

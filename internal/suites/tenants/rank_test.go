@@ -10,6 +10,15 @@ import (
 	"example.com/preemption/preemptiontest"
 )
 
+var respectingPDBs = preemption.Evaluator{Budgets: preemption.BudgetsRespected}
+
+// withHigherPendingPod returns a cluster in which the rank rule yields to no pod of web, because a higher one may take its guarantee.
+func withHigherPendingPod(t *testing.T, c *preemption.Cluster) *preemption.Cluster {
+	c = c.Clone()
+	check(t, c.AddPod(pod("ahead", "web", 5000, 8, "")))
+	return c
+}
+
 // exposed has a pod that fills the guarantee of ads, and a small one beside it.
 func exposed(t *testing.T, small int32) *preemption.Cluster {
 	return cluster(t, nodes(8, 2), teams(8, 8), pod("urgent", "ads", 1000, 8, "n0"), pod("small", "ads", small, 1, "n1"))
@@ -49,7 +58,8 @@ func TestATeammateThatCannotBeEvictedShieldsNobody(t *testing.T) {
 	for allowed, victim := range []string{"urgent", ""} {
 		c := exposed(t, 0)
 		protect(t, c, int32(allowed), "small")
-		wantAloneAndAsGang(t, byDefault, c, preemptor, victim, "")
+		wantAloneAndAsGang(t, respectingPDBs, c, preemptor, victim, "")
+		wantAloneAndAsGang(t, byDefault, c, preemptor, "", "")
 	}
 }
 
@@ -58,7 +68,7 @@ func TestAPDBThatAllowsSomeEvictionsProtectsTheOtherTeammates(t *testing.T) {
 		c := exposed(t, 0)
 		check(t, c.AddPod(pod("second", "ads", 0, 1, "n1")))
 		protect(t, c, int32(allowed), "small", "second")
-		wantAloneAndAsGang(t, byDefault, c, pod("new", "web", 0, 4, ""), victim, "")
+		wantAloneAndAsGang(t, respectingPDBs, c, pod("new", "web", 0, 4, ""), victim, "")
 	}
 }
 
@@ -122,6 +132,7 @@ func TestTheRankRuleFollowsUpdates(t *testing.T) {
 // CheckResult refuses the plan that empties the node.
 func wantRankRule(t *testing.T, e preemption.Evaluator, c *preemption.Cluster, protects bool) {
 	t.Helper()
+	c = withHigherPendingPod(t, c)
 	n := c.Node("n0")
 	p := only("n0", pod("new", "web", 0, n.Allocatable[gpu], ""))
 	if !protects {
@@ -157,12 +168,40 @@ func TestTheRankRuleHoldsForEachVictimWithTheOthersGone(t *testing.T) {
 	}
 }
 
-// The PDB makes small count beside urgent, even in a plan that violates it.
-func TestAProtectedTeammateCountsAlthoughItIsAVictim(t *testing.T) {
-	c := cluster(t, nodes(5, 4), teams(4, 8), pod("urgent", "ads", 9, 4, "n0"), pod("small", "ads", 0, 1, "n0"), pod("low", "ads", 0, 4, "n1"))
-	wantRankRule(t, byDefault, c, true)
-	protect(t, c, 0, "small")
-	wantRankRule(t, byDefault, c, false)
+// Ads is guaranteed 4 GPUs, and its urgent pod is on the only node that the pod of web can use. Web is guaranteed 8.
+func TestWhenTheRankRuleYields(t *testing.T) {
+	type pods = []*preemption.Pod
+	for name, x := range map[string]struct {
+		low    int64 // the GPUs of a low pod of ads on another node
+		ofWeb  pods
+		yields bool
+	}{
+		"ads keeps its whole guarantee":                 {4, nil, true},
+		"ads would fall short":                          {3, nil, false},
+		"a higher pending pod leaves enough":            {4, pods{pod("ahead", "web", 1, 4, "")}, true},
+		"a higher pending pod does not":                 {4, pods{pod("ahead", "web", 1, 5, "")}, false},
+		"two higher pending pods do not":                {4, pods{pod("a", "web", 1, 3, ""), pod("b", "web", 2, 2, "")}, false},
+		"an equal pending pod does not count":           {4, pods{pod("ahead", "web", 0, 5, "")}, true},
+		"nor does one beyond the guarantee":             {4, pods{pod("ahead", "web", 1, 9, "")}, true},
+		"nor a gang beyond the guarantee":               {4, pods{in("g", pod("a", "web", 1, 5, "")), in("g", pod("b", "web", 1, 5, ""))}, true},
+		"nor one that is beyond it beside a higher pod": {4, pods{pod("runs", "web", 2, 4, "n2"), pod("ahead", "web", 1, 5, "")}, true},
+		"one that is beyond it beside a lower pod does": {4, pods{pod("runs", "web", 0, 4, "n2"), pod("ahead", "web", 1, 5, "")}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := cluster(t, nodes(4, 4, 4), teams(4, 8), append(x.ofWeb, pod("urgent", "ads", 9, 4, "n0"), pod("low", "ads", 0, x.low, "n1"))...)
+			wantAloneAndAsGang(t, byDefault, c, only("n0", pod("new", "web", 0, 4, "")), map[bool]string{true: "urgent"}[x.yields], "")
+		})
+	}
+}
+
+// The parent ml is guaranteed 4 GPUs. Either pod on n0 could go, but without both it would keep only 3.
+func TestTheRankRuleDoesNotYieldIfASiblingsVictimLeavesTheParentShort(t *testing.T) {
+	queues := append(teams(0, 8), &preemption.Queue{Name: "research", Parent: "ml"}, &preemption.Queue{Name: "ml", Guarantee: preemption.Resources{gpu: 4}})
+	queues[0].Parent = "ml"
+	for low, victims := range map[int64]string{3: "", 4: "a b"} {
+		c := cluster(t, nodes(4, 4), queues, pod("a", "ads", 9, 2, "n0"), pod("b", "research", 10, 2, "n0"), pod("low", "ads", 0, low, "n1"))
+		wantAloneAndAsGang(t, byDefault, c, only("n0", pod("new", "web", 0, 4, "")), victims, "")
+	}
 }
 
 // Either urgent pod fits the parent's guarantee alone. The rule leaves out only the victims of the pod's own team.
@@ -207,7 +246,7 @@ func TestTheRankRuleIsTheSameAfterManyUselessNodes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster(t, nodes(slices.Repeat([]int64{8}, 13)...), teams(x.guarantee, 8), pods...)
-			wantAloneAndAsGang(t, x.evaluator, c, withPort(pod("new", "web", x.priority, 8, "")), x.victim, "")
+			wantAloneAndAsGang(t, x.evaluator, withHigherPendingPod(t, c), withPort(pod("new", "web", x.priority, 8, "")), x.victim, "")
 		})
 	}
 }

@@ -49,7 +49,7 @@ func TestTheLowestTeammatesUseUpAPDB(t *testing.T) {
 				all = append(all, p.Name)
 			}
 			protect(t, c, x.allowed, all...)
-			wantRankRule(t, byDefault, c, x.protects)
+			wantRankRule(t, respectingPDBs, c, x.protects)
 		})
 	}
 }
@@ -64,7 +64,7 @@ func TestAProtectedWorkerKeepsItsWholeJobUnlessThatIsElastic(t *testing.T) {
 		wantRankRule(t, sparing("b"), c, isElastic)
 		protect(t, c, 0, "a")
 		protect(t, c, 1, "b")
-		wantRankRule(t, byDefault, c, isElastic)
+		wantRankRule(t, respectingPDBs, c, isElastic)
 	}
 }
 
