@@ -8,13 +8,15 @@ import (
 	"time"
 )
 
-// This file says whose turn it is in [Cluster.Schedule].
+// This file turns the pending pods into the applicants of [Cluster.Schedule].
 
 // An applicant is a pending pod, or the pending pods of an atomic group.
 type applicant struct {
 	pods    []*Pod
 	arrived time.Time
 	belonging
+	place int // among all applicants, by priority and then arrival
+	team  *teamLine
 
 	// These are set at its turn.
 	gang      *Gang // nil for a single pod
@@ -32,17 +34,6 @@ type belonging struct {
 	mistake  error // why there can be no decision
 }
 
-// A line has the applicants that have not had their turn. The highest priority goes first, or a lower pod would start only to
-// be evicted. For the same reason borrowers go last, even nominated ones.
-type line struct {
-	cluster *Cluster
-	updates uint64 // of the cluster when the line was made
-	waiting []*applicant
-	// borrowers is how many at the head of the line are known to borrow.
-	borrowers  int
-	guarantees guarantees
-}
-
 func compareNames(a, b *Pod) int {
 	if a.Namespace != b.Namespace {
 		return strings.Compare(a.Namespace, b.Namespace)
@@ -57,8 +48,8 @@ func compareArrivals(a, b *Pod) int {
 	return compareNames(a, b)
 }
 
-func newLine(c *Cluster, pending []*Pod) *line {
-	l := &line{cluster: c, updates: c.updates, guarantees: guarantees{cluster: c}}
+// applicantsOf returns the applicants in the order of their places.
+func (c *Cluster) applicantsOf(pending []*Pod) []*applicant {
 	gangs := make(map[groupKey]*applicant, min(len(pending), len(c.groups.pod)))
 	slices.SortFunc(pending, compareArrivals)
 	all := make([]applicant, 0, len(pending))
@@ -77,12 +68,15 @@ func newLine(c *Cluster, pending []*Pod) *line {
 			gangs[s.unit] = &all[len(all)-1]
 		}
 	}
-	l.waiting = make([]*applicant, len(all))
+	sorted := make([]*applicant, len(all))
 	for i := range all {
-		l.waiting[i] = &all[i]
+		sorted[i] = &all[i]
 	}
-	slices.SortStableFunc(l.waiting, func(a, b *applicant) int { return cmp.Compare(b.priority, a.priority) })
-	return l
+	slices.SortStableFunc(sorted, func(a, b *applicant) int { return cmp.Compare(b.priority, a.priority) })
+	for i, a := range sorted {
+		a.place = i
+	}
+	return sorted
 }
 
 // siblingsAtHead counts the first pods of a list that have the same belonging.
@@ -130,48 +124,6 @@ func (s belonging) within() string {
 
 func (a *applicant) isGang() bool { return a.unit != groupKey{} }
 
-// next takes the applicant whose turn it is out of the line. It returns nil if none is left.
-func (l *line) next() *applicant {
-	for len(l.waiting) > 0 {
-		if l.guarantees.haveGrown() {
-			l.borrowers = 0
-		}
-		for l.borrowers < len(l.waiting) && l.guarantees.lack(l.waiting[l.borrowers]) {
-			l.borrowers++
-		}
-		i := l.borrowers % len(l.waiting) // the first, if they all borrow
-		a := l.waiting[i]
-		a.borrows = i < l.borrowers
-		copy(l.waiting[1:], l.waiting[:i])
-		l.waiting = l.waiting[1:]
-		if a.borrows {
-			l.borrowers--
-		}
-		if l.updates == l.cluster.updates || a.catchUp(l.cluster) {
-			a.gang = l.cluster.gangOf(a)
-			return a
-		}
-	}
-	return nil
-}
-
-// askAgainForTheRest gives the members that a gang has started without the next turn, because they may evict.
-func (l *line) askAgainForTheRest(a *applicant) {
-	if len(a.pods) == 1 {
-		return
-	}
-	if rest := keep(a.pods, func(p *Pod) bool { return l.cluster.pending(p) != nil }); 0 < len(rest) && len(rest) < len(a.pods) {
-		a.pods, l.waiting, l.borrowers = rest, slices.Insert(l.waiting, l.placeOf(a), a), 0
-	}
-}
-
-func (l *line) placeOf(a *applicant) int {
-	i, _ := slices.BinarySearchFunc(l.waiting, a, func(x, a *applicant) int {
-		return cmp.Or(cmp.Compare(a.priority, x.priority), x.arrived.Compare(a.arrived))
-	})
-	return i
-}
-
 // pending returns the cluster's version of a pod, or nil if that is bound, being deleted or gone.
 func (c *Cluster) pending(p *Pod) *Pod {
 	if held := c.Pod(p.Namespace, p.Name); held != nil && samePod(held, p) && held.NodeName == "" && held.Termination != TerminatingOther {
@@ -212,8 +164,17 @@ func (c *Cluster) gangOf(a *applicant) *Gang {
 	}
 	required := keep(a.pods, func(p *Pod) bool { return p.Required })
 	g.Members, g.Required = append(required, keep(a.pods, func(p *Pod) bool { return !p.Required })...), len(required)
-	running := keep(c.inGroup[a.unit.objectKey], func(id int32) bool { return !c.isLeaving(id) })
-	g.MinCount = max(a.group.MinCount-len(running), g.Required, 1)
+	g.MinCount = max(c.missingOfMinimum(a.group), g.Required)
+	return g
+}
+
+// asGang returns the applicant as the rules between tenants see it. It has at least the members that its minimum needs.
+func (a *applicant) asGang(c *Cluster) *Gang {
+	g := c.gangOf(a)
+	if g == nil {
+		return &Gang{Priority: a.priority, Members: a.pods}
+	}
+	g.MinCount = min(g.MinCount, len(g.Members))
 	return g
 }
 

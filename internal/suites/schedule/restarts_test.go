@@ -110,7 +110,7 @@ func TestTurningTheWaitingOffLengthensNoWait(t *testing.T) {
 func TestNoLowerPodStartsInTheRoomOfAGangWhoseOldPodsStillStop(t *testing.T) {
 	for name, tt := range map[string]struct{ nodes, victims int }{"its room is free": {2, 2}, "it also has to evict": {3, 3}} {
 		t.Run(name, func(t *testing.T) {
-			withAndWithoutTeams(t, tt.nodes, 32, func(s *platform, team, _ string) {
+			withAndWithoutTeams(t, tt.nodes, 24, func(s *platform, team, _ string) {
 				urgent := inQueue(team, sized(8, "urgent", 100, ""))
 				urgent.NodeSelector = map[string]string{"host": "n0"}
 				s.job(inGroup("train", inQueue(team, sized(4, "old", 50, "n0"))), 2)
