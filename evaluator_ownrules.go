@@ -1,5 +1,12 @@
 package preemption
 
+import "example.com/preemption/internal/unpublished"
+
+type (
+	pluginRules struct{} // has the methods that internal/ownrules calls
+	pluginDoor  = unpublished.Door[pluginRules]
+)
+
 // A ruleChoice is what internal/ownrules has asked of an evaluator. The zero value leaves the rules to the cluster.
 type ruleChoice struct{ own, unrevised bool }
 

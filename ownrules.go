@@ -3,26 +3,20 @@ package preemption
 import (
 	"context"
 	"slices"
-
-	"example.com/preemption/internal/ownrules/link"
 )
 
 // This file serves internal/ownrules, which documents the methods.
 
-func init() { link.Library = ownRulesLink{} }
+func (pluginRules) Set(e *Evaluator, own bool) { e.choice = ruleChoice{own: own} }
 
-type ownRulesLink struct{}
+func (pluginRules) StopSparing(e *Evaluator) { e.choice.unrevised = true }
 
-func (ownRulesLink) Choose(e *Evaluator, own, unrevised bool) { e.choice = ruleChoice{own, unrevised} }
-
-func (ownRulesLink) Follows(e *Evaluator) bool { return e.choice.own }
-
-func (ownRulesLink) Outages(e *Evaluator, c *Cluster, victims []*Pod) []*Pod {
+func (pluginRules) Outages(e *Evaluator, c *Cluster, victims []*Pod) []*Pod {
 	return newLosses(c, e.RecentVictims, e.modeIn(c)).outagesBy(c.candidateEvicting(victims).Victims)
 }
 
 // Spares asks the steps of revision.go whether they would have found the substitutes, and taken them.
-func (ownRulesLink) Spares(e *Evaluator, c *Cluster, preemptor *Pod, substitutes, victims []*Pod, atAnyPrice bool) bool {
+func (pluginRules) Spares(e *Evaluator, c *Cluster, preemptor *Pod, substitutes, victims []*Pod, atAnyPrice bool) bool {
 	ctx, found := context.Background(), c.candidateEvicting(substitutes)
 	rules := (&Evaluator{RecentVictims: e.RecentVictims, Orders: e.Orders}).resolveRules(ctx, c, e.modeIn(c), preemptor)
 	d := &deliberation{ctx: ctx, cluster: c, pod: preemptor, firstPass: rules.firstPass(c)}

@@ -6,36 +6,26 @@ package ownrules
 
 import (
 	"example.com/preemption"
-	"example.com/preemption/internal/ownrules/link"
+	"example.com/preemption/internal/unpublished"
 )
 
-var library = link.Library.(interface {
-	Choose(e *preemption.Evaluator, own, unrevised bool)
-	Follows(e *preemption.Evaluator) bool
-	Outages(e *preemption.Evaluator, c *preemption.Cluster, victims []*preemption.Pod) []*preemption.Pod
-	Spares(e *preemption.Evaluator, c *preemption.Cluster, preemptor *preemption.Pod, substitutes, victims []*preemption.Pod, atAnyPrice bool) bool
-})
-
 // Set says whether an evaluator and its later copies decide by the library's own rules, whatever the cluster's mode.
-func Set(e *preemption.Evaluator, own bool) { library.Choose(e, own, false) }
-
-// IsSet reports what [Set] has said.
-func IsSet(e *preemption.Evaluator) bool { return library.Follows(e) }
+func Set(e *preemption.Evaluator, own bool) { unpublished.Of(e).Set(e, own) }
 
 // WithoutSparing returns a copy of an evaluator that keeps its cheapest answer, even if that evicts a last replica or a pinned pod.
 func WithoutSparing(e preemption.Evaluator) preemption.Evaluator {
-	library.Choose(&e, IsSet(&e), true)
+	unpublished.Of(&e).StopSparing(&e)
 	return e
 }
 
 // Outages returns a pod for each outage that evicting some of the cluster's pods would cause, the highest priority first.
 func Outages(e *preemption.Evaluator, c *preemption.Cluster, victims []*preemption.Pod) []*preemption.Pod {
-	return library.Outages(e, c, victims)
+	return unpublished.Of(e).Outages(e, c, victims)
 }
 
 // Spares reports whether the library would evict the substitutes in the place of the victims, to avoid an outage or to spare a unique
 // pod. All are bound pods of the cluster, and the preemptor is nil for a gang. With atAnyPrice, it does not matter how many the
 // substitutes are, how high their priorities are, or which PDBs they violate.
 func Spares(e *preemption.Evaluator, c *preemption.Cluster, preemptor *preemption.Pod, substitutes, victims []*preemption.Pod, atAnyPrice bool) bool {
-	return library.Spares(e, c, preemptor, substitutes, victims, atAnyPrice)
+	return unpublished.Of(e).Spares(e, c, preemptor, substitutes, victims, atAnyPrice)
 }

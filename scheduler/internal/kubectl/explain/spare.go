@@ -18,8 +18,8 @@ func withoutSparing(e preemption.Evaluator) *preemption.Evaluator {
 }
 
 // spares reports whether a decision would have had other victims without the rule.
-func spares(ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, r *preemption.Result) (bool, error) {
-	if !ownrules.IsSet(&e) || r == nil || r.Outcome != preemption.OutcomePreempt {
+func spares(ctx context.Context, s *situation.Situation, e preemption.Evaluator, c *preemption.Cluster, r *preemption.Result) (bool, error) {
+	if r == nil || r.Outcome != preemption.OutcomePreempt || !s.LibraryDecidesFor(r.Preemptor) {
 		return false, nil
 	}
 	first, err := withoutSparing(e).Preempt(ctx, c, r.Preemptor)
@@ -29,7 +29,7 @@ func spares(ctx context.Context, e preemption.Evaluator, c *preemption.Cluster, 
 // markSpared finds the nodes that only the rule keeps from being candidates.
 func (r *Report) markSpared(ctx context.Context, s *situation.Situation) error {
 	e := *s.EvaluatorFor(r.Pod)
-	changed, err := spares(ctx, e, s.Cluster, &r.Examination.Result)
+	changed, err := spares(ctx, s, e, s.Cluster, &r.Examination.Result)
 	if !changed {
 		return err
 	}
@@ -48,7 +48,7 @@ func (r *Report) markSpared(ctx context.Context, s *situation.Situation) error {
 
 // noteSpared names the workload that a cycle of a simulation spares, if there is one.
 func noteSpared(ctx context.Context, s *situation.Situation, d simulate.Decision) error {
-	changed, err := spares(ctx, d.Evaluator, d.Cluster, d.Result)
+	changed, err := spares(ctx, s, d.Evaluator, d.Cluster, d.Result)
 	if !changed {
 		return err
 	}
