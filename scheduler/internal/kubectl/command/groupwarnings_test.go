@@ -108,3 +108,45 @@ func TestADrainedPodOfABasicGroupAvoidsASoftTaint(t *testing.T) {
 func taintedNode(effect string) string {
 	return strings.Replace(nodeDoc("c1"), "status:", "spec: {taints: [{key: spot, effect: "+effect+"}]}, status:", 1)
 }
+
+// The plugin keeps the members of a group that preempts to the library's plan. The expected warnings are model-labelled.
+func TestThePluginsPlanGetsNoWarningAboutScores(t *testing.T) {
+	const (
+		soft     = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, labelSelector: {}, whenUnsatisfiable: ScheduleAnyway}]"
+		affinity = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: " +
+			"[{weight: 1, preference: {matchExpressions: [{key: disk, operator: DoesNotExist}]}}]}}"
+		otherNodes, otherVictims = "may choose other nodes|prefer other nodes", "evict other pods"
+	)
+	profile := func(args string) string { return withPluginArgs(t, args) + " -o wide" }
+	plugin := profile("")
+	packing := " --scheduler-config " + manifest(t, "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"+
+		"profiles: [{plugins: {multiPoint: {disabled: [{name: DefaultPreemption}], enabled: [{name: Preemption}]}}, "+
+		"pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: MostAllocated}}}]}]")
+	large := nodeAtNoon("c1", 8) + podDoc("web-1", "Deployment", "c1", 10, 4, "") + podDoc("web-2", "Deployment", "c1", 10, 4, "")
+	halfFull := emptyNodes + podDoc("db-0", "StatefulSet", "a1", 1, 4, "")
+	softTaint := strings.Replace(taintedNode("PreferNoSchedule"), "cpu: 4", "cpu: 1", 1)
+
+	for _, question := range []string{"explain podgroup/train", "explain train-0", "explain --all-pending", "simulate"} {
+		scored := fullNodes + large + gangOfTwo + trainPods(4, "", "train-0", "train-1")
+		runSilentCases(t, []commandCase{{question + ": scores", scored, "", question + plugin, ExitYes, otherNodes}})
+		runCases(t, []commandCase{{question + ": scores without the plugin", scored, "", question, ExitYes, otherVictims}})
+
+		for name, c := range map[string]struct{ nodes, spec, flags string }{
+			"a soft spread": {"", soft, plugin}, "an affinity": {"", affinity, plugin}, "a soft taint": {softTaint, "", plugin}, "a strategy": {"", "", packing},
+		} {
+			name, members := question+": "+name, c.nodes+trainPods(3, c.spec, "train-0", "train-1")
+			runSilentCases(t, []commandCase{
+				{name + ": a gang preempts", fullNodes + gangOfTwo + members, "", question + c.flags, ExitYes, otherNodes},
+				{name + ": half a gang fits", halfFull + gangOfTwo + members, "", question + c.flags, ExitYes, otherNodes},
+				{name + ": a basic group preempts", fullNodes + basicGroup + members, "", question + c.flags, ExitYes, otherNodes},
+				{name + ": a gang that fits evicts nobody", emptyNodes + gangOfTwo + members, "", question + c.flags, ExitYes, otherVictims},
+			})
+			runCases(t, []commandCase{
+				{name + ": a gang fits", emptyNodes + gangOfTwo + members, "", question + c.flags, ExitYes, otherNodes},
+				{name + ": the minimum is bound first", halfFull + gangWithMinimum(1) + members, "", question + c.flags, ExitYes, otherVictims},
+			})
+		}
+		shadowed := fullNodes + gangOfTwo + trainPods(3, soft, "train-0", "train-1")
+		runCases(t, []commandCase{{question + ": shadow mode", shadowed, "", question + profile("shadow: true"), ExitYes, otherVictims}})
+	}
+}
