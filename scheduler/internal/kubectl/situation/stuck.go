@@ -22,7 +22,7 @@ type hangs struct {
 func (s *Situation) findHangs() hangs {
 	h := hangs{victimOn: map[string]bool{}}
 	for _, n := range s.Cluster.Nodes() {
-		h.possible = h.possible || s.IsUnreachable(n.Name)
+		h.possible = h.possible || s.IsUnreachable(n.Name) || slices.ContainsFunc(s.Cluster.PodsOn(n), s.Stuck)
 		for _, p := range s.stuckOn(n) {
 			h.possible = true
 			h.victimOn[n.Name] = h.victimOn[n.Name] || p.Termination == preemption.TerminatingByPreemption

@@ -27,7 +27,7 @@ func (s *Situation) WithoutManifest() (*Situation, error) {
 	if err != nil {
 		return nil, err
 	}
-	other.Scheduler, other.Now, other.Progress = s.Scheduler, s.Now, s.Progress
+	other.Scheduler, other.Now, other.apparent, other.Progress = s.Scheduler, s.Now, s.apparent, s.Progress
 	other.Evaluator.Victims, other.Evaluator.Budgets = s.Evaluator.Victims, s.Evaluator.Budgets
 	for _, c := range s.clusterChanges {
 		_, err := c.apply(other, &preemption.Pod{Namespace: s.Manifest.Workloads[0].Namespace})
