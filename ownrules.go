@@ -7,6 +7,8 @@ import (
 
 // This file serves internal/ownrules, which documents the methods.
 
+var _ = Evaluator{}.pluginDoor // Without a use in this package, staticcheck takes them for dead code.
+
 func (pluginRules) Set(e *Evaluator, own bool) { e.choice = ruleChoice{own: own} }
 
 func (pluginRules) StopSparing(e *Evaluator) { e.choice.unrevised = true }
