@@ -15,7 +15,7 @@ type Source string
 // Generated stands for the generated sample, which needs no files.
 const Generated Source = ""
 
-// The published files, and how many rows they have. The examples' flags rely on these sizes.
+// The published files, and how many rows they have. The experiments' flags rely on these sizes.
 const (
 	nodeFile, nodeCount = "openb_node_list_all_node.csv", 1523
 	podFile, podCount   = "openb_pod_list_default.csv", 8152
