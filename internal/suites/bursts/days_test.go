@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -27,14 +26,12 @@ type method struct {
 	ownRules                       bool
 }
 
-var methods = []method{
-	{name: "sample", samples: true},
-	{name: "all nodes"},
-	{name: "RecentVictims", remembers: true},
-	{name: "SpareLastReplicas", sparesLast: true},
-	{name: "both", remembers: true, sparesLast: true},
-	{name: "default", ownRules: true},
-}
+var (
+	bySample   = method{name: "sample", samples: true}
+	bySparing  = method{name: "SpareLastReplicas", sparesLast: true}
+	bySettings = method{name: "both", remembers: true, sparesLast: true}
+	byDefault  = method{name: "default", ownRules: true}
+)
 
 // evaluator returns the method's settings, without the recent victims.
 func (m method) evaluator(random *rand.Rand) preemption.Evaluator {
@@ -43,45 +40,6 @@ func (m method) evaluator(random *rand.Rand) preemption.Evaluator {
 		e.Sampling = preemption.DefaultSampling(random.IntN)
 	}
 	return e
-}
-
-var bySample, bySettings, byDefault = methods[0], methods[4], methods[5]
-
-// readMonth reads the file that DLRM_TRACE names, which is cluster-trace-gpu-v2025/disaggregated_DLRM_trace.csv of
-// https://github.com/alibaba/clusterdata.
-func readMonth(b *testing.B, p pool) period {
-	path := os.Getenv("DLRM_TRACE")
-	if path == "" {
-		b.Skip("set DLRM_TRACE to the absolute path of disaggregated_DLRM_trace.csv")
-	}
-	text, err := os.ReadFile(path)
-	if err != nil {
-		b.Fatalf("%v: set DLRM_TRACE to an absolute path", err)
-	}
-	instances, err := p.read(text)
-	if err != nil {
-		b.Fatalf("%s: %v", path, err)
-	}
-	return period{instances, p.nodeSize, 31 * 24}
-}
-
-// BenchmarkMonth replays a month of real inference services five times, and adds up the harm.
-func BenchmarkMonth(b *testing.B) {
-	for _, p := range pools {
-		month := readMonth(b, p)
-		for _, m := range methods {
-			b.Run(p.name+"/"+m.name, func(b *testing.B) {
-				var sum damage
-				for b.Loop() {
-					sum = month.play(b, m, 5)
-				}
-				b.ReportMetric(float64(month.nodes()), "nodes")
-				b.ReportMetric(float64(sum.outages), "outages")
-				b.ReportMetric(float64(sum.victims), "victims")
-				b.ReportMetric(float64(sum.ticksBelowHalf/ticksPerHour), "hours-below-half")
-			})
-		}
-	}
 }
 
 // On more than 100 nodes, 200 services run all the time, and some of them scale up for an hour.
@@ -98,11 +56,18 @@ func TestNoServiceGoesDownOverGeneratedDays(t *testing.T) {
 		}
 	}
 	sample := days.play(t, bySample, 2)
-	for _, m := range size.Some([]method{byDefault, bySettings, methods[3]}) {
+	for _, m := range size.Some([]method{byDefault, bySettings, bySparing}) {
 		if got := days.play(t, m, 2); days.nodes() <= 100 || sample.outages == 0 || got.outages > 0 || got.victims > sample.victims {
 			t.Errorf("on %d nodes, %s does the damage %+v, and the sample %+v", days.nodes(), m.name, got, sample)
 		}
 	}
+}
+
+// An instance is a pod that a service wants to run for some time.
+type instance struct {
+	service    string
+	units      int64   // of the one resource that counts
+	from, till float64 // in seconds
 }
 
 // A period is the demand of services over some hours.
@@ -126,10 +91,7 @@ func (p period) nodes() int {
 	return max(1, int(demand[(p.hours-1)*4/5]/p.nodeSize))
 }
 
-type damage struct {
-	outages, victims int
-	ticksBelowHalf   int // in which a service runs fewer than half of the pods that it wants
-}
+type damage struct{ outages, victims int }
 
 func (p period) play(t testing.TB, m method, draws uint64) (sum damage) {
 	for seed := range draws {
@@ -142,9 +104,9 @@ func (p period) play(t testing.TB, m method, draws uint64) (sum damage) {
 }
 
 type service struct {
-	priority        int32
-	age             int64 // in seconds, at the beginning
-	wanted, running int
+	priority int32
+	age      int64 // in seconds, at the beginning
+	running  int
 }
 
 // A replay is a scheduler on a cluster that is too small for the peaks. Victims leave at once, and their replacements
@@ -154,7 +116,6 @@ type replay struct {
 	method               method
 	random               *rand.Rand
 	cluster              *preemption.Cluster
-	services             []*service
 	arrivals, departures map[int][]*preemption.Pod // by tick
 	sum                  *damage
 
@@ -179,7 +140,6 @@ func (p period) newReplay(t testing.TB, m method, seed uint64, sum *damage) *rep
 	for i, one := range p.instances {
 		if byName[one.service] == nil {
 			byName[one.service] = &service{priority: 1000 * x.random.Int32N(2), age: x.random.Int64N(14 * 24 * 3600)}
-			x.services = append(x.services, byName[one.service])
 		}
 		s := byName[one.service]
 		pod := &preemption.Pod{Name: fmt.Sprint(i), Owner: preemption.Owner{Kind: "ReplicaSet", Name: one.service},
@@ -201,7 +161,6 @@ func (x *replay) advance() {
 		x.recent, x.evictedAt = x.recent[1:], x.evictedAt[1:]
 	}
 	for _, p := range x.departures[x.tick] {
-		serviceOf(p).wanted--
 		if running := x.cluster.Pod("", p.Name); running.NodeName != "" {
 			x.stop(running)
 		} else {
@@ -210,16 +169,10 @@ func (x *replay) advance() {
 		}
 	}
 	for _, p := range x.arrivals[x.tick] {
-		serviceOf(p).wanted++
 		x.enqueue(p)
 	}
 	if len(x.departures[x.tick])+len(x.arrivals[x.tick]) > 0 || slices.Contains(x.evictedAt, x.tick-1) {
 		x.schedule()
-	}
-	for _, s := range x.services {
-		if 2*s.running < s.wanted {
-			x.sum.ticksBelowHalf++
-		}
 	}
 }
 
