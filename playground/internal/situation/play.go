@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,6 +44,9 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.Gang == nil {
+		state.Pods = append(state.Pods, pending...)
+	}
 	c, err := preemption.NewCluster(state)
 	if err != nil {
 		return nil, err
@@ -51,7 +56,9 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 		g, planner := s.gang(pending)
 		w.Gangs, w.Planner = []*preemption.Gang{g}, planner
 	} else {
-		w.Pending = pending
+		// The answer is about the first of equal pods, and names the first node that takes it.
+		w.QueueOrder = func(a, b *preemption.Pod) int { return slices.Index(pending, a) - slices.Index(pending, b) }
+		w.Hooks.Choose = firstFeasible
 	}
 	for i := range s.Budgets {
 		// The time line starts from what the PDB allows on the page, as the decision does.
@@ -82,6 +89,13 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 		p.Frames = append(p.Frames, frame(r, &r.Events[i]))
 	}
 	return p, nil
+}
+
+func firstFeasible(_ *preemption.Cluster, p *preemption.Pod, feasible iter.Seq2[*preemption.Node, error]) (*preemption.Node, error) {
+	for n, err := range feasible {
+		return n, err
+	}
+	return nil, fmt.Errorf("no node takes pod %s", p.Name)
 }
 
 func amountOf(s string) (*preemption.Amount, error) {

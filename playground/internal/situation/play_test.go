@@ -2,8 +2,11 @@ package situation
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
+
+	"pgregory.net/rapid"
 )
 
 func TestPlayChecksTheLimitsOfAPDB(t *testing.T) {
@@ -24,4 +27,65 @@ func TestPlaySaysFromWhichReleaseGangsPreempt(t *testing.T) {
 	if _, err := s.Play(t.Context()); !errors.Is(err, errNoGangs) {
 		t.Errorf("the error is %v, want %v", err, errNoGangs)
 	}
+}
+
+// The further pending pods have names that come first, and one has the priority of the pod that the answer is about.
+func TestPlayBeginsWithTheAnswer(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		s := draw(t)
+		for i := range s.Pods {
+			s.Pods[i].Grace++ // without it, a terminating pod is gone before the first decision
+		}
+		for _, name := range []string{"b", "a"}[:rapid.IntRange(0, 2).Draw(t, "others")] {
+			other := draw(t).Pending[0]
+			other.Name, other.Priority = name, s.Pending[0].Priority
+			s.Pending = append(s.Pending, other)
+		}
+		d, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		play, err := s.Play(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		begins := play.Frames[len(s.Pending)] // after the arrivals
+		words := strings.FieldsFunc(begins.Text, func(r rune) bool { return strings.ContainsRune(" ,:;", r) })
+		agrees := begins.Pod == "pending" && (d.Node == "" || slices.Contains(words, d.Node))
+		for _, p := range s.Pods {
+			agrees = agrees && (p.Terminating || p.Deleted || slices.Contains(d.Victims, p.Name) == slices.Contains(words, p.Name))
+		}
+		if !agrees {
+			t.Fatalf("the answer is %q, but the simulation begins with %q", d.Headline, begins.Text)
+		}
+	})
+}
+
+// The simulation takes a gang's members by their names, in whichever order they were added.
+func TestPlayEvictsTheVictimsOfAGang(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		s := gang()
+		s.Rules = rapid.SampledFrom([]string{"", Library}).Draw(t, "rules")
+		s.Pending = rapid.Permutation(s.Pending).Draw(t, "members")
+		for i := range s.Pending {
+			s.Pending[i].GPU = rapid.Int64Range(1, 4).Draw(t, "gpu")
+		}
+		d, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		play, err := s.Play(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var evicted []string
+		for _, f := range play.Frames {
+			if f.State == "terminating" && strings.Contains(f.Text, " for member-") { // the others are evicted by replacements
+				evicted = append(evicted, f.Pod)
+			}
+		}
+		if !slices.Equal(slices.Sorted(slices.Values(evicted)), slices.Sorted(slices.Values(d.Victims))) {
+			t.Fatalf("the answer is %q, but the simulation evicts %q", d.Headline, evicted)
+		}
+	})
 }

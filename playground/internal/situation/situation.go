@@ -176,6 +176,9 @@ func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) 
 // a gang whose member has neither a group nor the gang's priority. So a pod that was added to a gang gets the gang's group.
 func (s *Situation) preemptors() []Pod {
 	pods := slices.Clone(s.Pending)
+	if s.Gang != nil { // the simulation takes the members in this order
+		slices.SortStableFunc(pods, func(a, b Pod) int { return cmp.Compare(a.Name, b.Name) })
+	}
 	if s.Gang != nil && s.Rules == Library {
 		for i := range pods {
 			pods[i].Group = cmp.Or(pods[i].Group, s.Gang.Name)
