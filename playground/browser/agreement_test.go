@@ -2,6 +2,8 @@ package browser
 
 import (
 	"testing"
+
+	"example.com/preemption/playground/internal/situation"
 )
 
 // These tests hold each part of the page to the answer at its top.
@@ -14,4 +16,21 @@ func TestTheSimulationFollowsTheAnswer(t *testing.T) {
 	b.want(t, `answer.headline.startsWith("web gets " + answer.node)`,
 		`play.frames.find((f) => !f.like).pod === "web"`,
 		`play.frames.findLast((f) => f.pod === "web").node === answer.node`)
+}
+
+func TestProtectedPodsStayInEveryStep(t *testing.T) {
+	b, s := open(t, ""), situation.Presets()[0]
+	s.Budget, s.Budgets = "respected", []situation.Budget{{Name: "search", Labels: map[string]string{"app": "search"}}}
+	b.show(t, &s)
+	protected := 0
+	for b.click(t, "#first"); b.holds(t, `now.kind !== "choose"`); b.click(t, "#next") {
+		b.want(t, `!document.querySelector('[data-node="node-2"] .gone')`,
+			`now.verdict !== "refused" || !now.sums || $("sums").textContent.includes("too much")`)
+		if b.holds(t, `$("step").textContent.endsWith("so it stays.")`) {
+			protected++
+		}
+	}
+	if protected != 2 {
+		t.Errorf("%d steps say that a pod stays, want 2", protected)
+	}
 }

@@ -141,3 +141,25 @@ func TestTheStepsSayWhomTheLibrarySpares(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStepsRemoveNoProtectedPod(t *testing.T) {
+	s := lastReplica()
+	s.Budget, s.Budgets = "respected", []Budget{{Name: "search", Labels: map[string]string{"app": "search"}}}
+	d, err := s.Decide(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var kinds []string
+	for i := range d.Steps() {
+		step, err := d.Step(i)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if step.Node == "node-2" {
+			kinds = append(kinds, step.Kind)
+		}
+	}
+	if want := []string{"look", "protect", "protect", "test"}; !slices.Equal(kinds, want) {
+		t.Errorf("the steps on node-2 are %q, want %q", kinds, want)
+	}
+}

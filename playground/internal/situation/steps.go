@@ -57,7 +57,7 @@ func (d *Decision) list(r *preemption.NodeReport) string {
 	for i := range r.Protected {
 		add("protect", i)
 	}
-	if len(r.Removed) == 0 {
+	if len(removed(r)) == 0 {
 		add("test", 0)
 		return r.Status.Message()
 	}
@@ -76,6 +76,16 @@ func (d *Decision) list(r *preemption.NodeReport) string {
 	}
 	add("clear", 0)
 	return fmt.Sprintf("can be cleared: %s, %s", plural(len(r.Candidate.Pods()), "pod"), plural(r.Candidate.Violations, "budget violation"))
+}
+
+// removed returns the pods that the steps take away at first. The search for the best victims has also tried the node
+// without the protected pods, but those stay.
+func removed(r *preemption.NodeReport) []string {
+	names := namesOf(r.Removed)
+	for _, v := range r.Protected {
+		names = without(names, podNames(v.Victim.Pods))
+	}
+	return names
 }
 
 // refusedEmpty says that the preemptor did not fit even without all pods of lower
@@ -110,7 +120,7 @@ func (d *Decision) Step(i int) (*Step, error) {
 		s.Verdict, s.Pods = "stays", podNames(v.Victim.Pods)
 		s.Text = fmt.Sprintf("Evicting %s would violate %s. PDBs are respected, so it stays.", strings.Join(s.Pods, ", "), budgetNames(v.Budgets))
 	case "remove":
-		s.Gone = namesOf(r.Removed)
+		s.Gone = removed(r)
 		s.Pods, s.Sums = s.Gone, d.sums(r.Node, s.Gone)
 		s.Verdict, s.Text = "fits", fmt.Sprintf("Now %s fits.", pod)
 		if refusedEmpty(r) {
@@ -119,13 +129,16 @@ func (d *Decision) Step(i int) (*Step, error) {
 		s.Text = fmt.Sprintf("Remove all pods that may be evicted from %s: %s. %s", node, strings.Join(s.Gone, ", "), s.Text) + d.spared(r)
 	case "classify":
 		v := &r.Violating[m.at]
-		s.Gone, s.Pods = namesOf(r.Removed), podNames(v.Victim.Pods)
+		s.Gone, s.Pods = removed(r), podNames(v.Victim.Pods)
 		s.Text = fmt.Sprintf("Evicting %s would violate %s, so it is put back first.", strings.Join(s.Pods, ", "), budgetNames(v.Budgets))
 	case "reprieve":
 		d.reprieve(s, r, m.at)
 	case "clear":
 		s.Gone, s.Pods = away(r, len(r.Steps)), podNames(r.Candidate.Pods())
 		s.Text = fmt.Sprintf("%s can be cleared by evicting %s, with %s.", node, strings.Join(s.Pods, ", "), plural(r.Candidate.Violations, "budget violation"))
+	}
+	if s.Verdict == "refused" && !slices.ContainsFunc(s.Sums, func(sum Sum) bool { return sum.Short }) {
+		s.Sums = nil // they would say that the pod fits, although something else refuses it
 	}
 	return s, nil
 }
@@ -166,7 +179,7 @@ func (d *Decision) reprieve(s *Step, r *preemption.NodeReport, at int) {
 // away returns the pods that are away once so many victims were tried: all that
 // were removed, but for those spared.
 func away(r *preemption.NodeReport, tried int) []string {
-	gone := namesOf(r.Removed)
+	gone := removed(r)
 	if len(r.Steps) == 0 {
 		return podNames(r.Candidate.Pods()) // the best victims are found at once
 	}
