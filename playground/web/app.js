@@ -385,7 +385,7 @@ function wire() {
     event.preventDefault(); // the address holds the situation
     $("answer").focus();
   });
-  addEventListener("hashchange", open);
+  addEventListener("popstate", open); // unlike hashchange, it also fires between two steps with one address
 }
 
 // open shows the situation of the address, or the first preset. For a damaged link it shows the
