@@ -281,6 +281,7 @@ function wire() {
 // open shows the situation of the address, or the first preset. For a damaged link it shows the
 // error and no decision, which could be taken for that of the link.
 function open() {
+  dropDraft(document.activeElement); // or the field would enter it into the next situation when it loses the focus
   const link = location.hash.slice(1);
   try {
     load(link ? ask("open", link) : structuredClone(presets[0]), "replace");

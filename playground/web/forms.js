@@ -2,20 +2,48 @@
 "use strict";
 
 // A number field is its name, its title, and the limits of its input.
-const amount = { min: 0, max: 1e9, step: 1 };
-const int32 = { min: -(2 ** 31), max: 2 ** 31 - 1, step: 1 };
+const amount = { type: "number", min: 0, max: 1e9, step: 1 };
+const int32 = { type: "number", min: -(2 ** 31), max: 2 ** 31 - 1, step: 1 };
 const resourceFields = [["cpu", "cpu (m)", amount], ["memory", "memory (Mi)", { ...amount, step: "any" }], ["gpu", "GPUs", amount]];
 const podFields = [["priority", "Priority", int32], ...resourceFields, ["start", "Start (s after 2026-01-01)", int32], ["grace", "Grace (s)", amount]];
 const nodeFields = [...resourceFields, ["pods", "Pods at most (0: 110)", amount]];
 
-// changeNumber takes a number within the input's limits. It refuses any other, and puts the old one back.
-function changeNumber(input, what, of, field) {
-  if (input.checkValidity()) {
-    change(() => { of[field] = Number(input.value); });
-    return;
-  }
-  fail(new Error(`${what} has to be a ${input.step === "any" ? "" : "whole "}number from ${input.min} to ${input.max}, so it stays as it was.`));
-  input.value = of[field] || 0;
+// field builds a labelled input. When the user has entered a text, parse returns its value or throws the reason against it,
+// and store puts that value into the situation.
+function field(title, attributes, parse, store) {
+  const input = make("input", { type: "text", ...attributes, onchange: () => {
+    if (input.value === input.shown) return;
+    let value;
+    try {
+      value = parse(input.value.trim(), input);
+    } catch (error) {
+      dropDraft(input);
+      fail(new Error(`${title} stays as it was: ${error.message}.`));
+      return;
+    }
+    input.shown = undefined; // the value may be written in another way than it was typed
+    change(() => store(value));
+  } });
+  return make("label", {}, title, input);
+}
+
+// show puts a value into a field. What the user is typing stays, unless the value itself has changed.
+function show(input, value) {
+  if (input.shown !== String(value)) input.value = input.shown = String(value);
+}
+
+// dropDraft forgets what was typed into a field and not entered.
+function dropDraft(input) {
+  if (input.shown !== undefined) input.value = input.shown;
+}
+
+function parseNumber(text, input) {
+  if (input.checkValidity()) return Number(text);
+  throw new Error(`it has to be a ${input.step === "any" ? "" : "whole "}number from ${input.min} to ${input.max}`);
+}
+
+function parseOwner(text) {
+  return !text ? undefined : text.includes("/") ? text : `ReplicaSet/${text}`;
 }
 
 // withApp changes only the label app.
@@ -39,29 +67,23 @@ function drawEditor() {
   }
   if (!of) return;
   for (const input of editor.querySelectorAll("[data-field]")) {
-    const field = input.dataset.field;
-    if (field === "never") input.checked = Boolean(of.never);
-    else if (input !== document.activeElement) {
-      input.value = { app: (of.labels || {}).app || "", node: of.node || "", owner: of.owner || "" }[field] ?? (of[field] || 0);
-    }
+    const key = input.dataset.field;
+    if (key === "never") input.checked = Boolean(of.never);
+    else if (key === "node") input.value = of.node || "";
+    else show(input, { app: of.labels?.app || "", owner: of.owner || "" }[key] ?? (of[key] || 0));
   }
 }
 
 function buildEditor(of, isPod) {
   const chosen = () => (isPod ? find(of.name) : situation.nodes.find((n) => n.name === of.name));
-  const number = ([field, title, limits]) => make("label", {}, title, make("input", {
-    type: "number", ...limits, "data-field": field, value: of[field] || 0,
-    onchange: (event) => changeNumber(event.target, `${title} of ${of.name}`, chosen(), field),
-  }));
-  const setOwner = (text) => change(() => { chosen().owner = !text ? undefined : text.includes("/") ? text : `ReplicaSet/${text}`; });
+  const bound = (key, title, attributes, parse) => field(title, { ...attributes, "data-field": key }, parse, (value) => { chosen()[key] = value; });
+  const number = ([key, title, limits]) => bound(key, title, limits, parseNumber);
   const form = make("form", { onsubmit: (event) => event.preventDefault(), onkeydown: (event) => { if (event.key === "Escape") close(); }, "aria-label": of.name },
     make("strong", {}, of.name), ...(isPod ? podFields : nodeFields).map(number));
   if (isPod) {
     form.append(
-      make("label", {}, "App", make("input", { type: "text", size: "10", "data-field": "app", value: (of.labels || {}).app || "",
-        onchange: (event) => change(() => { chosen().labels = withApp(chosen().labels, event.target.value.trim()); }) })),
-      make("label", { title: "The pods of one owner are its replicas" }, "Owner", make("input", {
-        type: "text", size: "16", "data-field": "owner", placeholder: "ReplicaSet/web", onchange: (event) => setOwner(event.target.value.trim()) })),
+      field("App", { size: "10", "data-field": "app" }, (text) => withApp(chosen().labels, text), (labels) => { chosen().labels = labels; }),
+      bound("owner", "Owner", { size: "16", placeholder: "ReplicaSet/web", title: "The pods of one owner are its replicas" }, parseOwner),
       make("label", {}, make("input", { type: "checkbox", "data-field": "never", checked: Boolean(of.never), onchange: (event) => change(() => { chosen().never = event.target.checked; }) }), "policy Never"),
       make("label", {}, "Node", make("select", { id: "move", "data-field": "node", onchange: (event) => movePod(of.name, event.target.value) },
         make("option", { value: "" }, "pending"), ...situation.nodes.map((n) => make("option", { value: n.name, selected: n.name === of.node }, n.name)))),
@@ -75,35 +97,24 @@ function buildEditor(of, isPod) {
   return form;
 }
 
-const budgetFields = [["app", "over app"], ["allowed", "allows"], ["min", "min available"], ["max", "max unavailable"]];
-
 function drawBudgets() {
   keyed($("budgets"), situation.budgets || [], buildBudget, (row, b) => {
     row.querySelector(".idle").textContent = whyIdle(b);
-    for (const input of row.querySelectorAll("input")) {
-      const field = input.dataset.budget;
-      const value = field === "app" ? (b.labels || {}).app || "" : b[field] || (field === "allowed" ? 0 : "");
-      // What the user is typing stays, unless the value itself has changed, as by Back.
-      if (input !== document.activeElement || input.drawn !== value) input.value = input.drawn = value;
-    }
+    const values = { app: b.labels?.app || "", allowed: b.allowed || 0, min: b.min || "", max: b.max || "" };
+    for (const input of row.querySelectorAll("input")) show(input, values[input.dataset.budget]);
   });
 }
 
 function buildBudget({ name }) {
-  const put = (field, input) => {
-    const b = situation.budgets.find((x) => x.name === name);
-    const text = input.value.trim();
-    if (field === "allowed") changeNumber(input, `What ${name} allows`, b, field);
-    else if (field === "app") change(() => { b.labels = withApp(b.labels, text); });
-    else change(() => {
-      if (text) b.min = b.max = undefined; // of the two a budget has one
-      b[field] = text || undefined;
-    });
-  };
+  const budget = () => situation.budgets.find((b) => b.name === name);
+  const limit = (key, title) => field(title, { "data-budget": key }, (text) => text, (text) => {
+    if (text) budget().min = budget().max = undefined; // of the two a budget has one
+    budget()[key] = text || undefined;
+  });
   return make("div", { class: "budget bar" }, make("strong", {}, name),
-    ...budgetFields.map(([field, title]) => make("label", {}, title, make("input", {
-      ...(field === "allowed" ? { type: "number", ...amount } : { type: "text" }), "data-budget": field, onchange: (event) => put(field, event.target),
-    }))),
+    field("over app", { "data-budget": "app" }, (text) => withApp(budget().labels, text), (labels) => { budget().labels = labels; }),
+    field("allows", { ...amount, "data-budget": "allowed" }, parseNumber, (n) => { budget().allowed = n; }),
+    limit("min", "min available"), limit("max", "max unavailable"),
     make("button", { type: "button", "aria-label": `Remove budget ${name}`, onclick: () => {
       change((s) => { s.budgets = s.budgets.filter((x) => x.name !== name); });
       $("add-budget").focus();
