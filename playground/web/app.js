@@ -64,6 +64,7 @@ function refresh() {
   play = null;
   watchesPlay = false;
   $("error").hidden = true;
+  refusal.remove();
   $("exported").value = "";
   answer = attempt(decide);
   const answered = performance.now();
@@ -171,6 +172,7 @@ function addPod(node) {
     if (node) s.pods.push({ name, node, priority: 0, cpu: 500, labels: { app: "new" }, start });
     else s.pending.push({ name, priority: 1000, cpu: 500, labels: { app: "new" } });
   });
+  $("editor").scrollIntoView({ block: "nearest" });
 }
 
 function removePod(podName) {
@@ -261,15 +263,14 @@ function wire() {
   $("play").addEventListener("click", toggle);
   $("time").addEventListener("input", (event) => { stop(); showFrame(Number(event.target.value)); });
   $("add-budget").addEventListener("click", addBudget);
-  document.querySelectorAll("[data-export]").forEach((button) => button.addEventListener("click", () => attempt(() => {
+  document.querySelectorAll("[data-export]").forEach((button) => onClick(button, () => {
     $("exported").value = ask(button.dataset.export, situation);
     $("exported").focus();
     $("exported").select();
-  })));
-  $("import").addEventListener("click", () => {
-    const got = attempt(() => ask("import", $("imported").value));
-    if (got) load(got);
-    scrollTo(0, 0); // the answer, the error and the notes are at the top
+  }));
+  onClick($("import"), () => {
+    load(ask("import", $("imported").value));
+    scrollTo(0, 0); // the answer and the notes are at the top
   });
   $("skip").addEventListener("click", (event) => {
     event.preventDefault(); // the address holds the situation

@@ -107,6 +107,7 @@ function drawSteps() {
 function go(to) {
   if (!answer) return;
   stop();
+  refusal.remove();
   watchesPlay = false;
   step = Math.max(0, Math.min(steps() - 1, to));
   const inList = $("steps").contains(document.activeElement);

@@ -18,7 +18,7 @@ function field(title, attributes, parse, store) {
       value = parse(input.value.trim(), input);
     } catch (error) {
       dropDraft(input);
-      fail(new Error(`${title} stays as it was: ${error.message}.`));
+      refuse(input.parentElement, `“${title}” stays as it was: ${error.message}.`);
       return;
     }
     input.shown = undefined; // the value may be written in another way than it was typed

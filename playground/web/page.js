@@ -97,3 +97,24 @@ function fail(error) {
   $("error").textContent = error.message;
   $("error").hidden = false;
 }
+
+const refusal = make("p", { id: "refusal", role: "alert" });
+
+// refuse says beside a control why it has done nothing, because the top of the page may be out of sight.
+function refuse(control, reason) {
+  refusal.textContent = reason;
+  control.after(refusal);
+  refusal.scrollIntoView({ block: "nearest" });
+}
+
+// onClick lets a button do something, and shows beside it what goes wrong.
+function onClick(button, something) {
+  button.addEventListener("click", () => {
+    refusal.remove();
+    try {
+      something();
+    } catch (error) {
+      refuse(button, error.message);
+    }
+  });
+}

@@ -1,0 +1,39 @@
+package browser
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+)
+
+// These tests are about what the user has to see.
+
+// inSight is the condition that an element is wholly within the window.
+func inSight(id string) string {
+	return fmt.Sprintf("((box) => box.height > 0 && box.top > -1 && box.bottom < innerHeight + 1)($(%q).getBoundingClientRect())", id)
+}
+
+func TestANewFormAndARefusalAreInSight(t *testing.T) {
+	b := open(t, "")
+	b.set(t, "#count", "8")
+	for _, screen := range []struct{ width, height int64 }{{1280, 800}, {360, 640}} {
+		b.do(t, chromedp.EmulateViewport(screen.width, screen.height))
+		b.exec(t, "scrollTo(0, 0)")
+		b.click(t, `[data-node="node-1"] [data-add]`)
+		b.want(t, inSight("editor"))
+		b.typeOver(t, `[data-field="grace"]`, "-5"+kb.Enter)
+		b.want(t, inSight("refusal"))
+	}
+}
+
+func TestTheErrorOfAnImportGoesWithTheNextAction(t *testing.T) {
+	b := open(t, "")
+	for _, button := range []string{`[data-export="scenario"]`, "#first", "#add-budget"} {
+		b.paste(t, "kind: List")
+		b.want(t, inSight("refusal"))
+		b.click(t, button)
+		b.want(t, `!document.body.innerText.includes("is not JSON")`)
+	}
+}
