@@ -202,8 +202,8 @@ function addBudget() {
     let i = 1;
     while (s.budgets.some((b) => b.name === `budget-${i}`)) i++;
     const victims = ((answer && answer.victims) || []).map(find);
-    const first = [...victims, ...s.pods].find((p) => p.labels && p.labels.app);
-    s.budgets.push({ name: `budget-${i}`, labels: { app: first ? first.labels.app : "web" }, allowed: 0 });
+    const labels = [...victims, ...s.pods].find((p) => labelsText(p.labels))?.labels || { app: "web" };
+    s.budgets.push({ name: `budget-${i}`, labels: labels.app ? { app: labels.app } : { ...labels }, allowed: 0 });
   });
 }
 

@@ -7,6 +7,7 @@ const int32 = { type: "number", min: -(2 ** 31), max: 2 ** 31 - 1, step: 1 };
 const resourceFields = [["cpu", "cpu (m)", amount], ["memory", "memory (Mi)", { ...amount, step: "any" }], ["gpu", "GPUs", amount]];
 const podFields = [["priority", "Priority", int32], ...resourceFields, ["start", "Start (s after 2026-01-01)", int32], ["grace", "Grace (s)", amount]];
 const nodeFields = [...resourceFields, ["pods", "Pods at most (0: 110)", amount]];
+const labelList = { class: "labels", autocapitalize: "none", spellcheck: "false" };
 
 // field builds a labelled input. When the user has entered a text, parse returns its value or throws the reason against it,
 // and store puts that value into the situation.
@@ -46,11 +47,17 @@ function parseOwner(text) {
   return !text ? undefined : text.includes("/") ? text : `ReplicaSet/${text}`;
 }
 
-// withApp changes only the label app.
-function withApp(labels, app) {
-  const changed = { ...labels, app };
-  if (!app) delete changed.app;
-  return changed;
+// parseLabels reads a list such as "tier=front, shop", where a bare word is the label app.
+function parseLabels(text) {
+  const pairs = text.split(",").filter((entry) => entry.trim())
+    .map((entry) => (entry.includes("=") ? entry.split("=") : ["app", entry]).map((part) => part.trim()));
+  const labels = Object.fromEntries(pairs);
+  if (Object.keys(labels).length === pairs.length && pairs.every((pair) => pair.length === 2 && /^[\w./-]+$/.test(pair[0]))) return labels;
+  throw new Error("it has to be a list such as app=web, tier=front, with each key once");
+}
+
+function labelsText(labels) {
+  return Object.entries(labels || {}).map(([key, value]) => `${key}=${value}`).join(", ");
 }
 
 // drawEditor shows the form of the chosen pod or node. While the same is chosen the
@@ -67,10 +74,10 @@ function drawEditor() {
   }
   if (!of) return;
   for (const input of editor.querySelectorAll("[data-field]")) {
-    const key = input.dataset.field;
-    if (key === "never") input.checked = Boolean(of.never);
-    else if (key === "node") input.value = of.node || "";
-    else show(input, { app: of.labels?.app || "", owner: of.owner || "" }[key] ?? (of[key] || 0));
+    const name = input.dataset.field;
+    if (name === "never") input.checked = Boolean(of.never);
+    else if (name === "node") input.value = of.node || "";
+    else show(input, { labels: labelsText(of.labels), owner: of.owner || "" }[name] ?? (of[name] || 0));
   }
 }
 
@@ -82,7 +89,7 @@ function buildEditor(of, isPod) {
     make("strong", {}, of.name), ...(isPod ? podFields : nodeFields).map(number));
   if (isPod) {
     form.append(
-      field("App", { size: "10", "data-field": "app" }, (text) => withApp(chosen().labels, text), (labels) => { chosen().labels = labels; }),
+      bound("labels", "Labels", labelList, parseLabels),
       bound("owner", "Owner", { size: "16", placeholder: "ReplicaSet/web", title: "The pods of one owner are its replicas" }, parseOwner),
       make("label", {}, make("input", { type: "checkbox", "data-field": "never", checked: Boolean(of.never), onchange: (event) => change(() => { chosen().never = event.target.checked; }) }), "policy Never"),
       make("label", {}, "Node", make("select", { id: "move", "data-field": "node", onchange: (event) => movePod(of.name, event.target.value) },
@@ -100,7 +107,7 @@ function buildEditor(of, isPod) {
 function drawBudgets() {
   keyed($("budgets"), situation.budgets || [], buildBudget, (row, b) => {
     row.querySelector(".idle").textContent = whyIdle(b);
-    const values = { app: b.labels?.app || "", allowed: b.allowed || 0, min: b.min || "", max: b.max || "" };
+    const values = { labels: labelsText(b.labels), allowed: b.allowed || 0, min: b.min || "", max: b.max || "" };
     for (const input of row.querySelectorAll("input")) show(input, values[input.dataset.budget]);
   });
 }
@@ -112,7 +119,7 @@ function buildBudget({ name }) {
     budget()[key] = text || undefined;
   });
   return make("div", { class: "budget bar" }, make("strong", {}, name),
-    field("over app", { "data-budget": "app" }, (text) => withApp(budget().labels, text), (labels) => { budget().labels = labels; }),
+    field("selects", { ...labelList, "data-budget": "labels" }, parseLabels, (labels) => { budget().labels = labels; }),
     field("allows", { ...amount, "data-budget": "allowed" }, parseNumber, (n) => { budget().allowed = n; }),
     limit("min", "min available"), limit("max", "max unavailable"),
     make("button", { type: "button", "aria-label": `Remove budget ${name}`, onclick: () => {
