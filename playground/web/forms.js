@@ -2,8 +2,8 @@
 "use strict";
 
 // A number field is its name, its title, and the limits of its input.
-const amount = { type: "number", min: 0, max: 1e9, step: 1 };
-const int32 = { type: "number", min: -(2 ** 31), max: 2 ** 31 - 1, step: 1 };
+const amount = { type: "number", required: true, min: 0, max: 1e9, step: 1 };
+const int32 = { type: "number", required: true, min: -(2 ** 31), max: 2 ** 31 - 1, step: 1 };
 const resourceFields = [["cpu", "cpu (m)", amount], ["memory", "memory (Mi)", { ...amount, step: "any" }], ["gpu", "GPUs", amount]];
 const podFields = [["priority", "Priority", int32], ...resourceFields, ["start", "Start (s after 2026-01-01)", int32], ["grace", "Grace (s)", amount]];
 const nodeFields = [...resourceFields, ["pods", "Pods at most (0: 110)", amount]];
@@ -114,7 +114,7 @@ function drawBudgets() {
 
 function buildBudget({ name }) {
   const budget = () => situation.budgets.find((b) => b.name === name);
-  const limit = (key, title) => field(title, { "data-budget": key }, (text) => text, (text) => {
+  const limit = (key, title) => field(title, { "data-budget": key }, (text) => ask("limit", text), (text) => {
     if (text) budget().min = budget().max = undefined; // of the two a budget has one
     budget()[key] = text || undefined;
   });

@@ -36,6 +36,7 @@ type change struct {
 //	link     SITUATION the fragment of an address
 //	open     LINK      the situation
 //	import   TEXT      a situation
+//	limit    TEXT      the same text, if a PDB may have it as a limit
 //	scenario, program, objects  SITUATION  the export as text
 func (p *Session) Call(operation, input string) string {
 	answer, err := p.call(operation, input)
@@ -58,6 +59,9 @@ func (p *Session) call(operation, input string) (any, error) {
 		return ParseLink(input)
 	case "import":
 		return Import([]byte(input))
+	case "limit":
+		_, err := amountOf(input)
+		return input, err
 	case "step", "explain":
 		return p.tell(operation, input)
 	case "decide":

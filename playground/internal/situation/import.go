@@ -292,6 +292,14 @@ func (in *importer) priorityOf(o *object) (priority int32, neverPreempts bool) {
 
 func (in *importer) budget(o *object) {
 	b := Budget{Name: in.name(o), Allowed: orZero(o.Status.DisruptionsAllowed), Min: amount(o.Spec.MinAvailable), Max: amount(o.Spec.MaxUnavailable)}
+	switch _, _, err := b.limits(); {
+	case err != nil:
+		in.fail(o, err)
+	case b.Min != "" && b.Max != "":
+		in.fail(o, errors.New("it has both minAvailable and maxUnavailable: remove one"))
+	case b.Allowed < 0:
+		in.fail(o, fmt.Errorf("status.disruptionsAllowed is %d, but cannot be negative", b.Allowed))
+	}
 	if o.Spec.Selector == nil || len(o.Spec.Selector.MatchExpressions) > 0 {
 		in.note("budget %s is left out: the page knows selectors of labels alone", b.Name)
 		return
@@ -321,14 +329,13 @@ func orZero(n *int32) int32 {
 	return *n
 }
 
+// amount returns a limit of a PDB as text, whatever its type, so that a wrong one is refused and not dropped.
 func amount(v any) string {
 	switch v := v.(type) {
-	case string:
-		return v
+	case nil:
+		return ""
 	case float64:
 		return strconv.FormatFloat(v, 'f', -1, 64)
-	case int64:
-		return strconv.FormatInt(v, 10)
 	}
-	return ""
+	return fmt.Sprint(v)
 }

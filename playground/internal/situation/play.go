@@ -63,10 +63,7 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 	for i := range s.Budgets {
 		// The time line starts from what the PDB allows on the page, as the decision does.
 		spec := simulate.Budget{PodDisruptionBudget: s.Budgets[i].budget(), Observed: true}
-		if spec.MinAvailable, err = amountOf(s.Budgets[i].Min); err == nil {
-			spec.MaxUnavailable, err = amountOf(s.Budgets[i].Max)
-		}
-		if err != nil {
+		if spec.MinAvailable, spec.MaxUnavailable, err = s.Budgets[i].limits(); err != nil {
 			return nil, fmt.Errorf("budget %s: %w", s.Budgets[i].Name, err)
 		}
 		if spec.MinAvailable != nil || spec.MaxUnavailable != nil {
@@ -96,14 +93,6 @@ func firstFeasible(_ *preemption.Cluster, p *preemption.Pod, feasible iter.Seq2[
 		return n, err
 	}
 	return nil, fmt.Errorf("no node takes pod %s", p.Name)
-}
-
-func amountOf(s string) (*preemption.Amount, error) {
-	if s == "" {
-		return nil, nil
-	}
-	a, err := preemption.ParseAmount(s)
-	return &a, err
 }
 
 func frame(r *simulate.Report, e *simulate.Event) Frame {

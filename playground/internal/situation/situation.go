@@ -241,6 +241,25 @@ func (b *Budget) budget() *preemption.PodDisruptionBudget {
 	}
 }
 
+// amountOf reads a limit of a PDB. It is nil for an empty text.
+func amountOf(limit string) (*preemption.Amount, error) {
+	if limit == "" {
+		return nil, nil
+	}
+	a, err := preemption.ParseAmount(limit)
+	if err != nil || a.Value > math.MaxInt32 {
+		return nil, fmt.Errorf("%q is neither a number of pods nor a percentage up to 100%%", limit)
+	}
+	return &a, nil
+}
+
+// limits returns what the PDB's owner asks for.
+func (b *Budget) limits() (minAvailable, maxUnavailable *preemption.Amount, err error) {
+	minAvailable, inMin := amountOf(b.Min)
+	maxUnavailable, inMax := amountOf(b.Max)
+	return minAvailable, maxUnavailable, errors.Join(inMin, inMax)
+}
+
 // idleBudgets says for each PDB that covers no pod, whatever its labels, why that is so.
 func (s *Situation) idleBudgets(release preemption.Release) map[string]string {
 	idle := make(map[string]string)
