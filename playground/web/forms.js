@@ -44,7 +44,10 @@ function parseNumber(text, input) {
 }
 
 function parseOwner(text) {
-  return !text ? undefined : text.includes("/") ? text : `ReplicaSet/${text}`;
+  if (!text) return undefined;
+  const owner = text.includes("/") ? text : `ReplicaSet/${text}`;
+  if (/^[^/\s]+\/[^/\s]+$/.test(owner)) return owner;
+  throw new Error("it has to be a kind and a name, such as ReplicaSet/web");
 }
 
 // parseLabels reads a list such as "tier=front, shop", where a bare word is the label app.

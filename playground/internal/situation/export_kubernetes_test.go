@@ -95,3 +95,22 @@ func TestAPlainPendingPodIsExportedWithoutExtras(t *testing.T) {
 		t.Errorf("it has the conditions %v and the annotations %v", o.Status.Conditions, o.Metadata.Annotations)
 	}
 }
+
+// The form refuses such owners, but a saved link may have them.
+func TestAnIncompleteOwnerComesBack(t *testing.T) {
+	for _, owner := range []string{"/x", "x/", "a/b/c"} {
+		s := lastReplica()
+		s.Pods[1].Owner = owner
+		text, err := s.Objects()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := Import([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got.Pods[1].Owner != owner {
+			t.Errorf("the owner %q comes back as %q", owner, got.Pods[1].Owner)
+		}
+	}
+}

@@ -248,7 +248,7 @@ func (in *importer) pod(o *object) {
 		p.Terminating = slices.Contains(o.Status.Conditions, preempted)
 		p.Deleted = !p.Terminating
 	}
-	if owner := o.controller(); owner.Kind != "" {
+	if owner := o.controller(); owner.Controller {
 		p.Owner = owner.Kind + "/" + in.inNamespaceOf(o, owner.Name)
 	}
 	if p.Node != "" {
