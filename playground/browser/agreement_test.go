@@ -34,3 +34,16 @@ func TestProtectedPodsStayInEveryStep(t *testing.T) {
 		t.Errorf("%d steps say that a pod stays, want 2", protected)
 	}
 }
+
+func TestThePageShowsThePrioritiesOfGroups(t *testing.T) {
+	b, gang := open(t, ""), situation.Presets()[8]
+	for i := range gang.Pending {
+		gang.Pending[i].Priority = 1
+	}
+	b.show(t, &gang)
+	b.want(t, "answer.victims.length > 0", inSight("groups"), `$("groups").innerText.includes("the gang job. Its priority is 50")`)
+	b.show(t, &situation.Presets()[9])
+	b.want(t, inSight("groups"), `$("groups").innerText.includes("The group a has the priority 0, and its pods are: a.")`)
+	b.show(t, &situation.Presets()[0])
+	b.want(t, `$("groups").innerText === ""`)
+}

@@ -26,6 +26,20 @@ function drawHeadlines() {
   }
   const others = answer && answer.waiting;
   $("others").textContent = others ? `${others === 1 ? "Another pod is" : others + " other pods are"} pending. The one of the highest priority is decided.` : "";
+  $("groups").textContent = groupsText();
+}
+
+// groupsText gives the priorities that count in place of those in the picture.
+function groupsText() {
+  const { gang, groups = [], pods, pending } = situation;
+  const sentences = groups.map(({ name, priority }) => {
+    const members = [...pods, ...pending].filter((p) => p.group === name).map((p) => p.name);
+    return `The group ${name} has the priority ${priority}, and its pods are: ${members.join(", ") || "none"}.`;
+  });
+  if (groups.length) sentences.push("kube-scheduler 1.37 takes a running pod's priority from its group. The library raises a lower pod to it.");
+  if (gang) sentences.push(`The pending pods are the gang ${gang.name}. Its priority is ${gang.priority}, and counts in place of their own.`);
+  if (gang?.priority === 0) sentences.push("For zero, the library takes that of the lowest member.");
+  return sentences.join(" ");
 }
 
 function hasSettings() {
