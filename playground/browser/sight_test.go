@@ -37,3 +37,10 @@ func TestTheErrorOfAnImportGoesWithTheNextAction(t *testing.T) {
 		b.want(t, `!document.body.innerText.includes("is not JSON")`)
 	}
 }
+
+func TestAPodNamesItsOwner(t *testing.T) {
+	b := open(t, "")
+	b.click(t, `[data-node="node-1"] [data-add]`)
+	b.want(t, `document.querySelector('[data-pod="db"]').title.includes("owned by ReplicaSet/db")`,
+		`document.querySelector('[data-pod="new-1"]').title.includes("without an owner")`)
+}

@@ -126,6 +126,7 @@ function drawPod(bar, { pod, state }, full, pixels, entry, { resource, palette }
   const colour = palette.get(pod.priority) || 0;
   const budgets = (situation.budgets || []).filter((b) => covers(b, pod));
   let words = `${pod.name}, priority ${pod.priority}, ${amountText(resource, pod[resource] || 0)} ${resource}`;
+  words += pod.owner ? `, owned by ${pod.owner}` : ", without an owner";
   for (const b of budgets) words += `, under budget ${b.name}`;
   for (const s of state) words += `, ${stateWords[s]}`;
   set(bar, {

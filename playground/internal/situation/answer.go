@@ -177,8 +177,7 @@ func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *
 	case preemption.OutcomeFits:
 		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(members), nodes)
 	case preemption.OutcomePreempt:
-		d.Headline = fmt.Sprintf("%d of %d members get %s; %s to go: %s.",
-			len(d.Assignments), len(members), nodes, have(len(d.Victims)), strings.Join(d.Victims, ", "))
+		d.Headline = fmt.Sprintf("%d of %d members get %s; %s", len(d.Assignments), len(members), nodes, d.evictions())
 	default:
 		d.Headline = "The gang gets no place: " + r.Reason
 	}
@@ -254,7 +253,7 @@ func (d *Decision) conclude(x *preemption.Examination) {
 	case preemption.OutcomePreempt:
 		d.Node = x.Node.Name
 		d.Victims = namesOf(x.Victims)
-		d.Headline = fmt.Sprintf("%s gets %s; %s to go: %s.", name, x.Node.Name, have(len(d.Victims)), strings.Join(d.Victims, ", "))
+		d.Headline = fmt.Sprintf("%s gets %s; %s", name, x.Node.Name, d.evictions())
 		if len(x.Candidates) > 1 {
 			by := cmp.Or(x.DecidedBy, "the order of the nodes")
 			d.why = fmt.Sprintf(" Of %d nodes that can be cleared it was chosen for %s.", len(x.Candidates), by)
@@ -267,6 +266,15 @@ func (d *Decision) conclude(x *preemption.Examination) {
 		d.Headline = fmt.Sprintf("Preemption does not help %s: it stays pending.", name)
 	}
 	d.choose()
+}
+
+// evictions ends the headline of a decision that has victims.
+func (d *Decision) evictions() string {
+	text := fmt.Sprintf("%s to go: %s.", have(len(d.Victims)), strings.Join(d.Victims, ", "))
+	if d.Violations > 0 {
+		text += " That violates a PDB."
+	}
+	return text
 }
 
 // choose makes the choice the last step.

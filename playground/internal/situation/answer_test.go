@@ -163,3 +163,32 @@ func TestTheStepsRemoveNoProtectedPod(t *testing.T) {
 		t.Errorf("the steps on node-2 are %q, want %q", kinds, want)
 	}
 }
+
+func TestTheHeadlineSaysThatAPDBIsViolated(t *testing.T) {
+	for app, s := range map[string]Situation{"mid": chain(), "train": gang()} {
+		for allowed, violates := range map[int32]bool{0: true, 9: false} {
+			s.Budgets = []Budget{{Name: app, Labels: map[string]string{"app": app}, Allowed: allowed}}
+			d, err := s.Decide(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.HasSuffix(d.Headline, " That violates a PDB.") != violates {
+				t.Errorf("with a PDB that allows %d, the headline is %q", allowed, d.Headline)
+			}
+		}
+	}
+}
+
+func TestTheStepsSayThatSetsAreCompared(t *testing.T) {
+	for rules, compares := range map[string]bool{Library: true, "": false} {
+		s := greedy()
+		s.Rules = rules
+		d, err := s.Decide(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if step, err := d.Step(d.Steps() - 2); err != nil || strings.Contains(step.Text, "compares all sets") != compares {
+			t.Errorf("under the rules %q the node's last step is %+v (%v)", rules, step, err)
+		}
+	}
+}

@@ -43,7 +43,7 @@ func Import(text []byte) (*Situation, error) {
 	if err := cmp.Or(errors.Join(in.errs...), s.validate()); err != nil {
 		return nil, err
 	}
-	slices.Sort(s.Notes)
+	slices.SortFunc(s.Notes, compareNotes)
 	s.Notes = slices.Compact(s.Notes)
 	return s, nil
 }
@@ -127,6 +127,13 @@ func (in *importer) note(format string, args ...any) {
 	in.situation.Notes = append(in.situation.Notes, fmt.Sprintf(format, args...))
 }
 
+const kindLeftOut = " objects are left out"
+
+// compareNotes puts the notes on ignored kinds last, because the others may change the decision.
+func compareNotes(a, b string) int {
+	return cmp.Or(cmp.Compare(strings.Count(a, kindLeftOut), strings.Count(b, kindLeftOut)), cmp.Compare(a, b))
+}
+
 func (in *importer) noteMayDiffer(what string) {
 	in.note("%s left out, so the decision may differ from the cluster's", what)
 }
@@ -175,7 +182,7 @@ func (in *importer) add(o *object) {
 	case "PriorityClass":
 	default:
 		if !isSettings(*o) {
-			in.note("%s objects are left out", o.Kind)
+			in.note("%s", o.Kind+kindLeftOut)
 		}
 	}
 }

@@ -136,6 +136,9 @@ func (d *Decision) Step(i int) (*Step, error) {
 	case "clear":
 		s.Gone, s.Pods = away(r, len(r.Steps)), podNames(r.Candidate.Pods())
 		s.Text = fmt.Sprintf("%s can be cleared by evicting %s, with %s.", node, strings.Join(s.Pods, ", "), plural(r.Candidate.Violations, "budget violation"))
+		if len(r.Steps) == 0 {
+			s.Text = "The search compares all sets of these pods that make room, as far as its effort allows, and takes the best. " + s.Text
+		}
 	}
 	if s.Verdict == "refused" && !slices.ContainsFunc(s.Sums, func(sum Sum) bool { return sum.Short }) {
 		s.Sums = nil // they would say that the pod fits, although something else refuses it
