@@ -1,7 +1,11 @@
 package browser
 
 import (
+	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -43,4 +47,28 @@ func TestAPodNamesItsOwner(t *testing.T) {
 	b.click(t, `[data-node="node-1"] [data-add]`)
 	b.want(t, `document.querySelector('[data-pod="db"]').title.includes("owned by ReplicaSet/db")`,
 		`document.querySelector('[data-pod="new-1"]').title.includes("without an owner")`)
+}
+
+func TestThePageSaysThatItIsLoadingOrHasFailed(t *testing.T) {
+	open(t, "").want(t, `!$("loading").checkVisibility()`)
+
+	download, giveUp := context.WithCancel(t.Context())
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, ".wasm") {
+			files.ServeHTTP(w, r)
+			return
+		}
+		<-download.Done()
+		http.NotFound(w, r)
+	}))
+	defer server.Close()
+	defer giveUp()
+	ctx, cancel := chromedp.NewContext(browser)
+	defer cancel()
+	b := &tab{ctx: ctx}
+	b.do(t, chromedp.Navigate(server.URL))
+	b.want(t, inSight("loading"), `$("error").hidden`)
+	giveUp()
+	b.do(t, until(`$("error").textContent.startsWith("The library could not be loaded")`))
+	b.want(t, inSight("error"), `!$("loading").checkVisibility()`)
 }

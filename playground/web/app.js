@@ -296,6 +296,7 @@ function open() {
 }
 
 addEventListener("preemption-ready", () => {
+  $("loading").hidden = true;
   presets = ask("presets");
   wire();
   open();
@@ -305,4 +306,7 @@ addEventListener("preemption-ready", () => {
 const go_ = new globalThis.Go();
 WebAssembly.instantiateStreaming(fetch("preemption.wasm"), go_.importObject)
   .then((result) => go_.run(result.instance))
-  .catch(fail);
+  .catch((error) => {
+    $("loading").hidden = true;
+    fail(new Error(`The library could not be loaded. Check your connection, and reload the page. The browser says: ${error.message}`));
+  });
