@@ -38,8 +38,7 @@ func loadJobFile(o options) (*workload, error) {
 }
 
 // stepsPerReport makes a long replay report its progress every few seconds. A short one stays silent.
-// A step is a cycle or a decision, because a job can wait through many cycles without a decision.
-const stepsPerReport = 20_000
+const stepsPerReport = 2_000_000
 
 // playBatch plays a workload once for each recipe, and prints what each has cost.
 func playBatch(ctx context.Context, w *workload, out, progress io.Writer) error {
@@ -57,10 +56,10 @@ func playBatch(ctx context.Context, w *workload, out, progress io.Writer) error 
 		}
 		reported := 0
 		err = p.run(ctx, func() {
-			if steps := p.cycles + p.decisions; steps >= reported+stepsPerReport {
+			if p.steps >= reported+stepsPerReport {
 				fmt.Fprintf(progress, "%s, day %d: %d of %d jobs have finished\n",
 					r.name, 1+p.ticks/int(24*time.Hour/tick), p.finished, len(w.jobs))
-				reported = steps
+				reported = p.steps
 			}
 		})
 		if err != nil {

@@ -84,7 +84,7 @@ func (c *canceller) Write(p []byte) (int, error) {
 	return c.Builder.Write(p)
 }
 
-// The second job waits for a month, in cycles that need no decision.
+// The second job waits for a month.
 func TestLongRunShowsProgressAndCanBeInterrupted(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "jobs.csv")
 	check(t, os.WriteFile(path, []byte("submit,team,gpus,duration\n0,ads,8,2592000\n0,ads,8,60\n"), 0o666))

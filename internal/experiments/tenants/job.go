@@ -21,8 +21,7 @@ const (
 	restart = time.Minute // from a start until a job does useful work
 )
 
-// A shape is all that a decision knows about a pending job, so jobs of one shape get the same answer.
-// If your jobs also differ in node selectors or tolerations, add those.
+// A shape is what a job asks for.
 type shape struct {
 	team              string
 	priority          int32
@@ -49,28 +48,35 @@ type job struct {
 	pods            []*preemption.Pod // as they are while pending
 	checkpoint      time.Duration     // between the times at which it saves its work
 	queued, started time.Time
-	firstWait       time.Time       // when it was first nominated since it was queued
+	runs            int             // how often it has been queued
 	moves           []relocate.Move // that have reserved nodes for its next start
 }
 
-// newJob divides the GPUs of a gang between its pods as evenly as whole GPUs allow. The first
-// pod is the smallest.
 func newJob(s submission, checkpoint time.Duration) *job {
-	j := &job{shape: s.shape, name: s.name, checkpoint: checkpoint, queued: s.at}
-	for i := range s.nodes() {
-		p := &preemption.Pod{
-			Namespace: s.team, Name: s.name, Queue: s.team, Priority: s.priority, Object: j,
-			Requests: preemption.Resources{gpu: s.gpus, preemption.CPU: s.cpu, preemption.Memory: s.memory},
-		}
-		if s.nodes() > 1 {
-			p.Name, p.Group = fmt.Sprint(s.name, "-", i), s.name
-			p.Requests[gpu] = (s.gpus/wholeGPU + i) / s.nodes() * wholeGPU
-		}
-		p.UID = p.Name
-		j.pods = append(j.pods, p)
-	}
+	j := &job{shape: s.shape, name: s.name, checkpoint: checkpoint}
+	j.queue(s.at)
 	return j
 }
+
+// queue gives the job new pending pods. It divides the GPUs of a gang between them as evenly as whole GPUs allow.
+func (j *job) queue(now time.Time) {
+	j.queued, j.pods, j.runs = now, nil, j.runs+1
+	for i := range j.nodes() {
+		p := &preemption.Pod{
+			Namespace: j.team, Name: j.name, Queue: j.team, Priority: j.priority, Object: j,
+			Owner: preemption.Owner{Kind: "Job", Name: j.name}, Arrived: now, GracePeriod: grace,
+			Requests: preemption.Resources{gpu: j.gpus, preemption.CPU: j.cpu, preemption.Memory: j.memory},
+		}
+		if j.nodes() > 1 {
+			p.Name, p.Group = fmt.Sprint(j.name, "-", i), j.name
+			p.Requests[gpu] = (j.gpus/wholeGPU + i) / j.nodes() * wholeGPU
+		}
+		p.UID, p.Cost = fmt.Sprint(p.Name, "/", j.runs), gpuSeconds(p.Requests[gpu], grace+restart)
+		j.pods = append(j.pods, p)
+	}
+}
+
+func jobOf(p *preemption.Pod) *job { return p.Object.(*job) }
 
 func (j *job) isGang() bool { return len(j.pods) > 1 }
 
@@ -96,6 +102,6 @@ func (j *job) worked(now time.Time) time.Duration { return max(now.Sub(j.started
 // workAtRisk returns the GPU seconds that evicting one running pod would destroy. It counts that
 // pod's GPUs alone, because the library adds up the pods of a gang.
 func workAtRisk(p *preemption.Pod, now time.Time) int64 {
-	j := p.Object.(*job)
+	j := jobOf(p)
 	return gpuSeconds(p.Requests[gpu], j.worked(now)%j.checkpoint+grace+restart)
 }

@@ -9,9 +9,9 @@
 //	go run ./internal/experiments/tenants
 //	go run ./internal/experiments/tenants -nodes 1523  # the whole trace, which takes a minute or more
 //
-// With -batch, a batch scheduler plays the trace's GPU pods over days, on 20 nodes unless -nodes is
-// given. It prints the work lost and the time waited, with the defaults and with each choice of
-// README.md. The scheduler is in scheduler.go. With -jobs it plays your own jobs:
+// With -batch, it plays the trace's GPU pods through Cluster.Schedule over days, on 20 nodes unless
+// -nodes is given. It prints the work lost and the time waited, with the defaults and with each choice
+// of README.md. With -jobs it plays your own jobs:
 //
 //	go run ./internal/experiments/tenants -batch -jobs jobs.csv -nodes 40 -guarantees ads=200,search=120
 //

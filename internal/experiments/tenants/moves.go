@@ -13,37 +13,28 @@ import (
 const moveAfter = 5 * time.Minute
 
 // moveFor moves running pods for a job that is within its guarantee and cannot start by evicting.
-// It reports whether it has committed a plan.
-func (s *scheduler) moveFor(ctx context.Context, j *job) (moved bool, err error) {
-	due := s.now.Sub(j.queued) >= moveAfter && !s.now.Before(s.nextPlan[j.shape])
-	if !s.moving || !due || !s.withinGuarantee(j) {
-		return false, nil
+func (s *scheduler) moveFor(ctx context.Context, j *job) error {
+	if s.now.Sub(j.queued) < moveAfter || s.now.Before(s.nextPlan[j.shape]) {
+		return nil
 	}
-	if err := s.updateCosts(); err != nil {
-		return false, err
-	}
-	mover := relocate.Mover{Movable: func(p *preemption.Pod) bool { return !s.isStuck(p) }}
+	mover := relocate.Mover{Movable: func(*preemption.Pod) bool { return true }}
 	plan, err := mover.Plan(ctx, s.cluster, j.gang())
 	if err != nil {
-		return false, err
+		return err
 	}
 	if plan == nil || j.waited(s.now) < totalCost(movedPods(plan)) {
 		s.nextPlan[j.shape] = s.now.Add(moveAfter)
-		return false, nil
+		return nil
 	}
 	if err := plan.Commit(ctx, s.cluster); err != nil {
-		return false, err
+		return err
 	}
 	for _, m := range plan.Moves {
-		owner := m.Pod.Object.(*job)
+		owner := jobOf(m.Pod)
 		owner.moves = append(owner.moves, m)
+		s.evicted(m.Pod)
 	}
-	return true, s.evict(movedPods(plan))
-}
-
-// isStuck reports whether a terminating pod is overdue. A plan must not count on its room.
-func (s *scheduler) isStuck(p *preemption.Pod) bool {
-	return !p.TerminatesAt.IsZero() && s.now.Sub(p.TerminatesAt) > stuckAfter
+	return nil
 }
 
 func movedPods(plan *relocate.Plan) (pods []*preemption.Pod) {

@@ -31,7 +31,7 @@ func parse(args []string, help io.Writer) (options, error) {
 	flags.IntVar(&o.nodes, "nodes", reclaimNodes, "how many of the trace's `nodes` to use, evenly taken from the list;\n"+
 		"with -jobs, how many nodes of 8 GPUs there are, by default enough for a load of 90%")
 	flags.BoolVar(&o.fair, "fair", false, "divide the GPUs between two teams of weights 1 and 3, on 100 nodes by default")
-	flags.BoolVar(&o.batch, "batch", false, "play days of jobs through a batch scheduler, on 20 nodes by default")
+	flags.BoolVar(&o.batch, "batch", false, "play days of jobs through Cluster.Schedule, on 20 nodes by default")
 	flags.StringVar(&o.jobs, "jobs", "", "with -batch, play the jobs of this CSV `file`, which may be gzipped;\n"+
 		"its columns are submit, team, gpus, duration and optionally priority, with times in seconds")
 	flags.Func("guarantees", "with -batch, a `list` of the teams' guaranteed GPUs, such as ads=32,search=16", o.guarantees.add)

@@ -7,14 +7,14 @@ import (
 	"example.com/preemption"
 )
 
-// A recipe is the choices that a batch scheduler makes. The zero value is the library's defaults.
+// A recipe is the choices that a batch scheduler makes. The zero value is the defaults of Cluster.Schedule.
+// Patience and moves read the costs, so they need byCost.
 type recipe struct {
-	rootQueues      bool // teams have no parent
-	byCost          bool // victims are chosen by the work that they would lose
-	packed          bool // free GPUs are kept together
-	patient         bool // a job beyond its guarantee waits before it evicts
-	guaranteedFirst bool // jobs that are nominated or within their guarantee are tried first
-	moving          bool // running pods are moved for a job within its guarantee
+	rootQueues bool // teams have no parent
+	byCost     bool // victims are chosen by the work that they would lose
+	packed     bool // free GPUs are kept together
+	patient    bool // a job beyond its guarantee waits before it evicts
+	moving     bool // running pods are moved for a job within its guarantee
 }
 
 // recipes add one choice after another to the defaults.
@@ -27,40 +27,37 @@ var recipes = []struct {
 	{"and cost", recipe{rootQueues: true, byCost: true}},
 	{"and packing", recipe{rootQueues: true, byCost: true, packed: true}},
 	{"and patience", recipe{rootQueues: true, byCost: true, packed: true, patient: true}},
-	{"and guaranteed first", recipe{rootQueues: true, byCost: true, packed: true, patient: true, guaranteedFirst: true}},
 	{"and moves", wholeRecipe},
 }
 
-var wholeRecipe = recipe{
-	rootQueues: true, byCost: true, packed: true, patient: true, guaranteedFirst: true, moving: true,
+var wholeRecipe = recipe{rootQueues: true, byCost: true, packed: true, patient: true, moving: true}
+
+// settingsAt returns the last argument of Schedule.
+func (r recipe) settingsAt(now time.Time) func(*preemption.Decision, *preemption.Evaluator) {
+	leastLoss := slices.Insert(preemption.DefaultOrders(), 1, preemption.LowestCost)
+	return func(d *preemption.Decision, e *preemption.Evaluator) {
+		if r.byCost {
+			e.Orders = leastLoss
+		}
+		if r.packed {
+			e.Pack = gpu
+		}
+		if r.patient && d.Borrows {
+			e.Eligible = losingAtMost(jobOf(d.Pods[0]).waited(now))
+		}
+	}
 }
 
-// stuckAfter is how long after its TerminatesAt a pod counts as stuck.
-const stuckAfter = 2 * time.Minute
-
-// waitLimit is how long a job counts on the room of pods that their owners delete. Higher jobs that keep restarting could
-// otherwise take one such room after another. It counts from the job's first nomination, because a job may be queued for hours.
-const waitLimit = 70 * time.Second
-
-// notLeavingAnyway refuses a victim whose pods have all been deleted by others.
-func notLeavingAnyway(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
-	return slices.ContainsFunc(v.Pods, func(p *preemption.Pod) bool { return p.Termination != preemption.TerminatingOther })
+// losingAtMost accepts a victim that would lose no more than so many GPU seconds, or that is stopping anyway.
+func losingAtMost(limit int64) func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+	return func(_ *preemption.Pod, v *preemption.Victim, _ *preemption.Node) bool {
+		return v.Pods[0].Termination != preemption.NotTerminating || totalCost(v.Pods) <= limit
+	}
 }
 
-// evaluator returns the settings for a scheduling cycle.
-func (r recipe) evaluator(now time.Time) *preemption.Evaluator {
-	if r == (recipe{}) {
-		return &preemption.Evaluator{}
+func totalCost(pods []*preemption.Pod) (sum int64) {
+	for _, p := range pods {
+		sum += p.Cost
 	}
-	e := &preemption.Evaluator{
-		Budgets:  preemption.BudgetsRespected,
-		Eligible: preemption.SpareStuck(now, stuckAfter),
-	}
-	if r.byCost {
-		e.Orders = slices.Insert(preemption.DefaultOrders(), 1, preemption.LowestCost)
-	}
-	if r.packed {
-		e.Pack = gpu
-	}
-	return e
+	return sum
 }

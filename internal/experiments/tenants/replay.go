@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sort"
 	"time"
 
 	"example.com/preemption"
@@ -13,6 +12,9 @@ import (
 
 // tick is the time between the replay's scheduling cycles.
 const tick = time.Minute
+
+// stepsPerCycle is about how many refusals take as long as the rest of a cycle. A refusal is one step.
+const stepsPerCycle = 100
 
 // A tally is what a replay cost. The sums are GPU seconds.
 type tally struct {
@@ -39,11 +41,11 @@ type replay struct {
 	tally
 	workload *workload
 	future   []submission
-	pending  []*job // the highest priority first, and then the longest wait
+	pending  int // jobs
 	stays    map[*job]*stay
 	begun    int              // stays so far
 	ticks    int              // so far
-	cycles   int              // the ticks so far at which a job was pending
+	steps    int              // of work so far; see stepsPerCycle
 	leaving  map[int][]*job   // by the tick at which their pods will be gone
 	running  map[string]int64 // GPUs by team
 	deadline time.Time        // by which another job has to arrive or finish
@@ -75,13 +77,13 @@ func (p *replay) run(ctx context.Context, progress func()) error {
 		if p.now.After(p.deadline) {
 			return fmt.Errorf("%d jobs never finish: nothing has finished for %.0f days", len(p.stays), standstill.Hours()/24)
 		}
-		if len(p.pending) > 0 {
-			if err := p.cycle(ctx, p.pending); err != nil {
+		if p.pending > 0 {
+			waiting, err := p.cycle(ctx)
+			if err != nil {
 				return err
 			}
-			p.pending = slices.DeleteFunc(p.pending, func(j *job) bool { return p.stays[j].ends > 0 })
-			p.countWaiting()
-			p.cycles++
+			p.countWaiting(waiting)
+			p.steps += stepsPerCycle + len(waiting)
 		}
 		progress()
 		p.now, p.ticks = p.now.Add(tick), p.ticks+1
@@ -106,7 +108,7 @@ func (p *replay) advance() error {
 			delete(p.stays, j)
 			continue
 		}
-		j.queued = p.now
+		j.queue(p.now)
 		if err := p.enqueue(j, p.stays[j].left); err != nil {
 			return err
 		}
@@ -122,14 +124,12 @@ func (p *replay) advance() error {
 func (p *replay) enqueue(j *job, left time.Duration) error {
 	p.begun++
 	p.stays[j] = &stay{number: p.begun, left: left}
-	place := sort.Search(len(p.pending), func(i int) bool {
-		return cmp.Or(cmp.Compare(j.priority, p.pending[i].priority), p.pending[i].queued.Compare(j.queued)) > 0
-	})
-	p.pending = slices.Insert(p.pending, place, j)
+	p.pending++
 	return p.add(j)
 }
 
 func (p *replay) start(j *job) {
+	p.pending--
 	p.running[j.team] += j.gpus
 	p.leaveAfter(j, restart+p.stays[j].left)
 }
@@ -137,7 +137,7 @@ func (p *replay) start(j *job) {
 // stop counts the work that an evicted pod loses. The first pod of a gang stops the whole job.
 func (p *replay) stop(victim *preemption.Pod) {
 	p.lost += workAtRisk(victim, p.now)
-	j := victim.Object.(*job)
+	j := jobOf(victim)
 	s := p.stays[j]
 	if s.evicted {
 		return
@@ -155,12 +155,12 @@ func (p *replay) leaveAfter(j *job, d time.Duration) {
 }
 
 // countWaiting adds a tick for each pending job. A team is owed only as many of them as its guarantee covers.
-func (p *replay) countWaiting() {
+func (p *replay) countWaiting(pending []*job) {
 	unused := make(map[string]int64)
 	for _, t := range p.workload.teams {
 		unused[t.name] = t.guarantee - p.running[t.name]
 	}
-	for _, j := range p.pending {
+	for _, j := range pending {
 		if j.gpus > unused[j.team] {
 			p.beyond += gpuSeconds(j.gpus, tick)
 			continue

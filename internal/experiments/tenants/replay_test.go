@@ -32,29 +32,28 @@ func randomWorkload(t *testing.T, seed uint64) *workload {
 	return w
 }
 
-// Every job finishes, no node is overcommitted, the shortcuts skip only what the library would refuse, and nothing
-// is left in the cluster.
+// Every job finishes, no node is overcommitted, no gang starts in part, and nothing is left in the cluster.
 func TestReplaysKeepTheRules(t *testing.T) {
-	var skipped, moved, evictions int
+	var moved, evictions int
 	for seed := range uint64(size.Of(4, 4)) {
-		for _, r := range recipes[1:] {
+		for _, r := range recipes {
 			p, err := newReplay(randomWorkload(t, seed), r.recipe)
 			check(t, err)
 			check(t, p.run(t.Context(), func() {
 				checkCapacity(t, p.cluster)
-				skipped += checkHopelessJobs(t, p)
-				for j := range p.stays {
+				for j, s := range p.stays {
+					checkIsWhole(t, p.cluster, j, s.ends > 0)
 					moved += len(j.moves)
 				}
 			}))
-			if left := p.cluster.State(); len(left.Pods)+len(left.PodGroups) > 0 || p.terminating != 0 {
+			if left := p.cluster.State(); len(left.Pods)+len(left.PodGroups) > 0 || p.pending != 0 {
 				t.Errorf("seed %d, %s: %v and %d groups are left", seed, r.name, left.Pods, len(left.PodGroups))
 			}
 			evictions += p.evictions
 		}
 	}
-	if skipped == 0 || moved == 0 || evictions == 0 {
-		t.Errorf("%d jobs skipped, %d pods moved and %d jobs evicted, want some of each", skipped, moved, evictions)
+	if moved == 0 || evictions == 0 {
+		t.Errorf("%d pods moved and %d jobs evicted, want some of each", moved, evictions)
 	}
 }
 
@@ -70,20 +69,12 @@ func checkCapacity(t *testing.T, c *preemption.Cluster) {
 	}
 }
 
-func checkHopelessJobs(t *testing.T, p *replay) (count int) {
-	p.refresh()
-	for _, j := range p.pending {
-		if p.nominated(j) || !p.isHopeless(t.Context(), j) {
-			continue
-		}
-		count++
-		d, err := p.decide(t.Context(), j)
-		check(t, err)
-		if d.outcome != preemption.OutcomeUnhelpful {
-			t.Fatalf("%s counts as hopeless, but its outcome is %s", j.name, d.outcome)
+func checkIsWhole(t *testing.T, c *preemption.Cluster, j *job, hasStarted bool) {
+	for _, p := range j.pods {
+		if isBound := c.Pod(p.Namespace, p.Name).NodeName != ""; isBound != hasStarted {
+			t.Fatalf("%s is bound: %t, but its job has started: %t", p, isBound, hasStarted)
 		}
 	}
-	return count
 }
 
 // A gang of 16 GPUs borrows both nodes. After 91 minutes it has worked for 90, and has saved 60 of them. Then the

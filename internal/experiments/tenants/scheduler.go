@@ -2,155 +2,105 @@ package main
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/relocate"
 )
 
-// This file is the loop of README.md. It serves the replay, in which nothing fails and no job
-// is cancelled. For a real platform, copy examples/jobqueue.
-//
-// Three shortcuts keep a cycle quick when many jobs wait:
-//
-//   - Update the costs only before a decision that evicts. Most decisions evict nobody. If one does,
-//     schedule updates the running pods and asks again. Once in a cycle is enough.
-//   - Do not ask again for a job that equals one just refused. The answer holds until the cluster
-//     changes. Equal jobs have the same team, priority, requests and constraints, and no nomination.
-//   - Count nodes for a job that has nobody to evict, and skip the job if Fitting yields too few.
-//     mayPreempt says which jobs these are. Drop this shortcut, which is isHopeless, if you set
-//     AnyClaim or AnyPriority, or have queues with ByPriority.
-
-// A scheduler keeps one cluster up to date, and decides for the pending jobs.
+// A scheduler keeps a cluster up to date with the jobs, and lets Cluster.Schedule decide. It serves the replay, in which
+// nothing fails and no job is cancelled. For a real platform, copy examples/jobqueue.
 type scheduler struct {
 	recipe
-	state
-	nextPlan  map[shape]time.Time // when relocate may be asked again
-	decisions int                 // how often the library was asked
+	cluster  *preemption.Cluster
+	now      time.Time
+	nextPlan map[shape]time.Time // when relocate may be asked again
+	// bound and evicted stand for the calls to the platform.
+	bound   func(*job)
+	evicted func(*preemption.Pod)
 }
 
 func newScheduler(r recipe, c *preemption.Cluster) scheduler {
-	return scheduler{recipe: r, cluster: c, lowest: map[string]int32{}, nextPlan: map[shape]time.Time{}}
+	return scheduler{recipe: r, cluster: c, nextPlan: map[shape]time.Time{}}
 }
 
-// cycle tries each pending job once. The caller sorts them by priority, and then by their wait.
-func (s *scheduler) cycle(ctx context.Context, pending []*job) error {
-	s.refresh()
-	var borrowers []*job
-	for _, j := range pending {
-		if s.guaranteedFirst && !s.nominated(j) && !s.withinGuarantee(j) {
-			borrowers = append(borrowers, j)
-		} else if err := s.try(ctx, j); err != nil {
-			return err
+// cycle carries out the decisions of one call of Schedule. It returns the jobs that stay pending, in the order of their turns.
+func (s *scheduler) cycle(ctx context.Context) (pending []*job, err error) {
+	if err := s.updateCosts(); err != nil {
+		return nil, err
+	}
+	for d, err := range s.cluster.Schedule(ctx, s.now, s.settingsAt(s.now)) {
+		if err != nil {
+			return nil, err
+		}
+		j := jobOf(d.Pods[0])
+		for _, victim := range d.Stop {
+			s.evicted(victim)
+		}
+		if len(d.Start) > 0 {
+			j.started = s.now
+			s.bound(j)
+			continue
+		}
+		pending = append(pending, j)
+		if s.moving && d.Refusal != "" && !d.Borrows {
+			if err := s.moveFor(ctx, j); err != nil {
+				return nil, err
+			}
 		}
 	}
-	for _, j := range borrowers {
-		if err := s.try(ctx, j); err != nil {
-			return err
+	return pending, nil
+}
+
+// updateCosts tells the cluster what evicting each running pod would destroy by now.
+func (s *scheduler) updateCosts() error {
+	if !s.byCost {
+		return nil
+	}
+	for _, n := range s.cluster.Nodes() {
+		for _, p := range slices.Clone(s.cluster.PodsOn(n)) {
+			priced := *p
+			priced.Cost = workAtRisk(p, s.now)
+			if err := s.cluster.UpdatePod(&priced); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// try schedules a job, unless it is hopeless, or an equal job was refused and nothing has changed since.
-func (s *scheduler) try(ctx context.Context, j *job) error {
-	if !s.nominated(j) && (s.refused[j.shape] || s.isHopeless(ctx, j)) {
-		s.refused[j.shape] = true
-		return nil
-	}
-	acted, err := s.schedule(ctx, j)
-	// If the job was nominated, a refusal has cleared the nomination, and that changes the cluster too.
-	if acted || s.nominated(j) {
-		s.refresh()
-	} else {
-		s.refused[j.shape] = true
-	}
-	return err
-}
-
-// isHopeless reports whether a job has no right to evict, and too few nodes have room for it. Most
-// jobs that wait in a busy cluster are such, and counting nodes costs far less than a refusal. The count
-// relies on newJob: a gang's first pod is its smallest, and no two of its pods fit on one node.
-func (s *scheduler) isHopeless(ctx context.Context, j *job) bool {
-	if s.mayPreempt(j) {
-		return false
-	}
-	missing := len(j.pods)
-	for _, err := range s.evaluator(s.now).Fitting(ctx, s.cluster, j.pods[0]) {
-		missing--
-		if missing == 0 || err != nil { // the decision will report the error
-			return false
-		}
-	}
-	return true
-}
-
-// schedule decides for one job, and reports whether it has bound, evicted or moved anything.
-func (s *scheduler) schedule(ctx context.Context, j *job) (acted bool, err error) {
-	d, err := s.decide(ctx, j)
-	if err == nil && d.outcome == preemption.OutcomePreempt && s.byCost && s.costsAreStale() {
-		if err := s.updateCosts(); err != nil {
-			return false, err
-		}
-		d, err = s.decide(ctx, j)
-	}
-	if err != nil || s.shouldWait(j, d.victims) {
-		return false, err
-	}
-	if err := d.commit(); err != nil {
-		return false, err
-	}
-	switch d.outcome {
-	case preemption.OutcomeFits:
-		return true, s.bind(j, d.assignments)
-	case preemption.OutcomePreempt:
-		if j.firstWait.IsZero() {
-			j.firstWait = s.now
-		}
-		return true, s.evict(d.victims)
-	case preemption.OutcomeUnhelpful:
-		return s.moveFor(ctx, j)
-	}
-	return false, nil
-}
-
-// A decision is what the results for a pod and for a gang have in common.
-type decision struct {
-	outcome     preemption.Outcome
-	assignments []preemption.Assignment
-	victims     []*preemption.Pod
-	commit      func() error
-}
-
-func (s *scheduler) decide(ctx context.Context, j *job) (decision, error) {
-	s.decisions++
-	e := s.evaluator(s.now)
-	if !j.firstWait.IsZero() && s.now.Sub(j.firstWait) > waitLimit {
-		e.Eligible = preemption.EligibleIfAll(e.Eligible, notLeavingAnyway)
-	}
+// add puts the pending pods of a job into the cluster. A moved pod takes over its reservation.
+func (s *scheduler) add(j *job) error {
 	if j.isGang() {
-		r, err := e.PreemptGroup(ctx, s.cluster, j.gang(), nil)
-		if err != nil {
-			return decision{}, err
+		if err := s.cluster.SetPodGroup(j.group()); err != nil {
+			return err
 		}
-		return decision{r.Outcome, r.Assignments, r.Delete, func() error { return s.cluster.CommitGroup(r) }}, nil
 	}
-	r, err := e.Preempt(ctx, s.cluster, j.pods[0])
-	if err != nil {
-		return decision{}, err
+	for _, p := range j.pods {
+		var err error
+		if i := slices.IndexFunc(j.moves, func(m relocate.Move) bool { return m.Pod.Name == p.Name }); i >= 0 {
+			err = j.moves[i].Replace(s.cluster, p)
+		} else {
+			err = s.cluster.AddPod(p)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	assignments := []preemption.Assignment{{Pod: j.pods[0], Node: r.Node}}
-	return decision{r.Outcome, assignments, r.Delete, func() error { return s.cluster.Commit(r) }}, nil
+	j.moves = nil
+	return nil
 }
 
-// shouldWait reports whether a job beyond its team's guarantee has waited for less GPU time than
-// its plan would destroy.
-func (s *scheduler) shouldWait(j *job, victims []*preemption.Pod) bool {
-	return s.patient && !s.withinGuarantee(j) && j.waited(s.now) < totalCost(victims)
-}
-
-func totalCost(pods []*preemption.Pod) (sum int64) {
-	for _, p := range pods {
-		sum += p.Cost
+// remove takes a job out of the cluster when its pods are gone.
+func (s *scheduler) remove(j *job) error {
+	for _, p := range j.pods {
+		if err := s.cluster.RemovePod(p.Namespace, p.Name); err != nil {
+			return err
+		}
 	}
-	return sum
+	if j.isGang() && len(j.moves) == 0 { // the stand-ins of a moved gang still need their group
+		return s.cluster.RemovePodGroup(j.team, j.name)
+	}
+	return nil
 }

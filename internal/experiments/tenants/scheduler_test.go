@@ -63,17 +63,18 @@ func (s *scene) runs(name, team string, gpus int64, first int, worked time.Durat
 }
 
 // expect runs a cycle, and compares what it binds and evicts.
-func (s *scene) expect(pending []*job, started, ended []string) {
+func (s *scene) expect(started, ended []string) {
 	s.t.Helper()
 	s.started, s.ended = nil, nil
-	check(s.t, s.cycle(s.t.Context(), pending))
+	_, err := s.cycle(s.t.Context())
+	check(s.t, err)
 	slices.Sort(s.ended)
 	if !slices.Equal(s.started, started) || !slices.Equal(s.ended, ended) {
 		s.t.Fatalf("it binds %q and evicts %q, want %q and %q", s.started, s.ended, started, ended)
 	}
 }
 
-// The first example of README.md, and the rule of its section on patience. Evicting the large job
+// The first example of README.md, and its rule of patience. Evicting the large job
 // destroys 52 minutes on each of its GPUs, and evicting a small one 3 minutes.
 func TestWhatTheRecipeEvicts(t *testing.T) {
 	small := []string{"0", "1", "2", "3", "4", "5", "6", "7"}
@@ -85,8 +86,8 @@ func TestWhatTheRecipeEvicts(t *testing.T) {
 	}{
 		"the defaults evict the large job":                         {recipe{}, 24, 0, []string{"large"}},
 		"within its guarantee a job evicts the small ones at once": {wholeRecipe, 24, 0, small},
-		"beyond it the job waits":                                  {wholeRecipe, 8, 3*time.Minute - time.Second, nil},
-		"until it has waited as much as it destroys":               {wholeRecipe, 8, 3 * time.Minute, small},
+		"beyond it the job waits":                                  {wholeRecipe, 8, 22 * time.Second, nil},
+		"until it has waited as much as each victim loses":         {wholeRecipe, 8, 23 * time.Second, small},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(t, c.recipe, 2, map[string]int64{"ads": c.guarantee})
@@ -94,53 +95,45 @@ func TestWhatTheRecipeEvicts(t *testing.T) {
 			for _, name := range small {
 				s.runs(name, "ads", 1, 1, time.Minute)
 			}
-			s.expect([]*job{s.submit("urgent", "ads", 100, 8, c.waited)}, nil, c.want)
+			s.submit("urgent", "ads", 100, 8, c.waited)
+			s.expect(nil, c.want)
 		})
 	}
 }
 
-func TestPageLoopDoesNotEvictWhatItHasJustBound(t *testing.T) {
+func TestAGuaranteedJobComesBeforeAnOlderBorrower(t *testing.T) {
 	s := newScene(t, wholeRecipe, 1, map[string]int64{"ads": 8})
-	pending := []*job{s.submit("borrower", "web", 0, 8, time.Hour), s.submit("owner", "ads", 0, 8, 0)}
-	s.expect(pending, []string{"owner"}, nil)
+	s.submit("borrower", "web", 0, 8, time.Hour)
+	s.submit("owner", "ads", 0, 8, 0)
+	s.expect([]string{"owner"}, nil)
 }
 
 // The gang loses 5 minutes on 32 GPUs, and the single pod an hour on 8.
-func TestPageCostChoosesTheCheaperJob(t *testing.T) {
+func TestCostChoosesTheCheaperJob(t *testing.T) {
 	s := newScene(t, wholeRecipe, 5, map[string]int64{"ads": 8, "web": 32})
 	s.runs("gang", "web", 32, 0, 3*time.Minute)
 	s.runs("single", "web", 8, 4, 58*time.Minute)
-	s.expect([]*job{s.submit("owner", "ads", 0, 8, 0)}, nil, []string{"gang-0", "gang-1", "gang-2", "gang-3"})
+	s.submit("owner", "ads", 0, 8, 0)
+	s.expect(nil, []string{"gang-0", "gang-1", "gang-2", "gang-3"})
 }
 
 // Nobody borrows, so only a move can start the job.
-func TestPageJobWithinItsGuaranteeStarts(t *testing.T) {
+func TestJobWithinItsGuaranteeStarts(t *testing.T) {
 	s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 8, "web": 8})
 	s.runs("old", "web", 1, 0, 30*time.Minute)
 	young := s.runs("young", "web", 1, 1, 0)
-	owner := s.submit("owner", "ads", 0, 8, 4*time.Minute)
-	s.expect([]*job{owner}, nil, nil)
+	s.submit("owner", "ads", 0, 8, 4*time.Minute)
+	s.expect(nil, nil)
 
 	s.now = s.now.Add(time.Minute)
-	s.expect([]*job{owner}, nil, []string{"young"})
-	s.expect([]*job{owner}, nil, nil)
+	s.expect(nil, []string{"young"})
+	s.expect(nil, nil)
 
 	s.now = s.now.Add(grace)
 	check(t, s.remove(young))
-	check(t, s.remove(young)) // this leaves its reservation alone
+	young.queue(s.now)
 	check(t, s.add(young))
-	s.expect([]*job{owner, young}, []string{"owner", "young"}, nil)
-}
-
-func TestMovesDoNotCountOnAStuckPod(t *testing.T) {
-	s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 8, "web": 8})
-	check(t, s.evict(s.runs("stuck", "web", 1, 0, 0).pods))
-	stuck := *s.cluster.Pod("web", "stuck")
-	stuck.Termination = preemption.TerminatingByPreemption
-	check(t, s.cluster.UpdatePod(&stuck))
-	s.now = s.now.Add(time.Hour)
-	s.runs("healthy", "web", 1, 1, 0)
-	s.expect([]*job{s.submit("owner", "ads", 0, 8, time.Hour)}, nil, []string{"healthy"})
+	s.expect([]string{"owner", "young"}, nil)
 }
 
 func TestMovesAreNotMadeInVain(t *testing.T) {
@@ -155,22 +148,9 @@ func TestMovesAreNotMadeInVain(t *testing.T) {
 			s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": c.guarantee, "web": 8})
 			s.runs("a", "web", c.gpus, 0, 30*time.Minute)
 			s.runs("b", "web", c.gpus, 1, 30*time.Minute)
-			s.expect([]*job{s.submit("job", "ads", 0, 8, c.waited)}, nil, nil)
+			s.submit("job", "ads", 0, 8, c.waited)
+			s.expect(nil, nil)
 		})
-	}
-}
-
-func TestRefusalsAreCheap(t *testing.T) {
-	s := newScene(t, wholeRecipe, 1, map[string]int64{"ads": 8, "web": 8})
-	s.runs("running", "web", 8, 0, time.Minute)
-	var pending []*job
-	for i := range 100 {
-		pending = append(pending,
-			s.submit(fmt.Sprint("owner-", i), "ads", 0, 1, 0), s.submit(fmt.Sprint("borrower-", i), "web", 0, 1, 0))
-	}
-	s.expect(pending, nil, nil)
-	if s.decisions != 1 || !s.costsAreStale() {
-		t.Errorf("%d decisions, costs updated: %t; want one decision and no update", s.decisions, !s.costsAreStale())
 	}
 }
 
@@ -188,35 +168,7 @@ func TestGangsGetAllTheirGPUs(t *testing.T) {
 
 func TestAJobWithoutGPUsStartsAfterTheGuaranteedOnes(t *testing.T) {
 	s := newScene(t, wholeRecipe, 1, map[string]int64{"ads": 8})
-	pending := []*job{s.submit("prepare", "ads", 0, 0, time.Hour), s.submit("train", "ads", 0, 8, 0)}
-	s.expect(pending, []string{"train", "prepare"}, nil)
-}
-
-func TestASecondRemovalDoesNothing(t *testing.T) {
-	for _, gpus := range []int64{8, 16} {
-		s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 16})
-		old := s.runs("train", "ads", gpus, 0, 0)
-		check(t, s.remove(old))
-		check(t, s.remove(old))
-		namesake := s.submit("train", "ads", 0, gpus, 0)
-		check(t, s.remove(old))
-		s.expect([]*job{namesake}, []string{"train"}, nil)
-	}
-}
-
-// The owner of old has deleted it, with an hour of grace. The new job has been queued for an hour. If the limit counted from
-// its arrival, it would evict at once.
-func TestAJobEvictsAfterItsLimit(t *testing.T) {
-	s := newScene(t, wholeRecipe, 2, map[string]int64{"ads": 16})
-	s.runs("borrower", "web", 8, 0, 0)
-	s.runs("old", "ads", 8, 1, 0)
-	old := s.cluster.Pod("ads", "old").Clone()
-	old.Termination, old.TerminatesAt = preemption.TerminatingOther, s.now.Add(time.Hour)
-	check(t, s.cluster.UpdatePod(old))
-	pending := []*job{s.submit("new", "ads", 0, 8, time.Hour)}
-	s.expect(pending, nil, nil)
-	s.now = s.now.Add(waitLimit)
-	s.expect(pending, nil, nil)
-	s.now = s.now.Add(time.Second)
-	s.expect(pending, nil, []string{"borrower"})
+	s.submit("prepare", "ads", 0, 0, time.Hour)
+	s.submit("train", "ads", 0, 8, 0)
+	s.expect([]string{"train", "prepare"}, nil)
 }
