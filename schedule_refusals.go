@@ -3,7 +3,6 @@ package preemption
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"example.com/preemption/internal/best"
 )
@@ -26,8 +25,8 @@ const mostRefusals = 32 // that an applicant is compared with
 
 type knownRefusal struct {
 	*applicant
-	text     string
-	isProved bool
+	text, note string // see [scheduling.explain]
+	isProved   bool
 
 	needs         [][]need // by member
 	isConstrained bool
@@ -106,38 +105,44 @@ func (m *refusals) forgetIfOutdated() {
 	}
 }
 
-// find returns the text of a refusal that also holds for this applicant, or "".
-func (m *refusals) find(a *applicant, e *Evaluator) string {
+// find returns a refusal that also holds for this applicant, or nil.
+func (m *refusals) find(a *applicant, e *Evaluator) *knownRefusal {
 	if m.forgetIfOutdated(); m.byTerms == nil {
-		return ""
+		return nil
 	}
 	t, ok := m.termsOf(a, e)
 	if !ok {
-		return ""
+		return nil
 	}
 	for _, r := range slices.Backward(m.byTerms[t]) {
 		if m.needsNoLess(a, r) && slices.Equal(r.orders, leadingCriteria(e.Orders)) && r.hooksAgree(a, e) {
-			return r.text
+			return r
 		}
 	}
-	return ""
+	return nil
+}
+
+// isAsLargeAs reports whether an applicant that needs no less than the refused one needs no more either.
+func (r *knownRefusal) isAsLargeAs(a *applicant) bool {
+	if a.priority != r.priority || len(a.pods) != len(r.pods) {
+		return false
+	}
+	for i, p := range a.pods {
+		if len(p.Requests) != len(r.needs[i]) || slices.ContainsFunc(r.needs[i], func(n need) bool { return p.Requests[n.name] != n.amount }) {
+			return false
+		}
+	}
+	return true
 }
 
 // add keeps the refusal of the decision under way, unless that has changed the cluster, as by freeing a nomination.
-func (m *refusals) add(a *applicant, e *Evaluator, r ruling, reason string) {
-	t, ok := m.termsOf(a, e)
-	if !ok || !r.isFinal || m.updates != m.cluster.updates {
+func (m *refusals) add(t terms, added *knownRefusal, e *Evaluator) {
+	if m.updates != m.cluster.updates {
 		return
 	}
-	name := a.pods[0].String()
-	if a.gang != nil {
-		name = a.gang.String()
-	}
-	added := &knownRefusal{
-		applicant: a, text: strings.TrimPrefix(name, "/") + " is ahead of it, needs no more, and was refused: " + reason, isProved: r.Exact,
-		orders: leadingCriteria(e.Orders), eligible: m.heard.eligibleAnswers(r.Exact && !m.cluster.follows(quotasChooseVictims)),
-		waitFor: slices.Clone(m.heard.waitFor),
-	}
+	a := added.applicant
+	added.orders, added.waitFor = leadingCriteria(e.Orders), slices.Clone(m.heard.waitFor)
+	added.eligible = m.heard.eligibleAnswers(added.isProved && !m.cluster.follows(quotasChooseVictims))
 	added.needs, added.ownKeys = make([][]need, len(a.pods)), make(map[string]bool)
 	for i, p := range a.pods {
 		for name, amount := range p.Requests {

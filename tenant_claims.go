@@ -100,10 +100,10 @@ func (t *tenancy) findWhetherItStaysWithin(g *Gang) bool {
 // guaranteedJobsAbove returns the pending jobs of a leaf that have a higher priority and no nomination, and are guaranteed. A job
 // beyond the guarantee does not count, or a team would starve behind a job that cannot start.
 func (c *Cluster) guaranteedJobsAbove(leaf int, at queueAt) []pendingJob {
-	known := &c.engine.lazy.guaranteedJobs
-	if jobs, found := known.load(c.updates, at); found {
-		return jobs
-	}
+	return c.engine.lazy.guaranteedJobs.get(c.updates, at, func() []pendingJob { return c.findGuaranteedJobsAbove(leaf, at) })
+}
+
+func (c *Cluster) findGuaranteedJobsAbove(leaf int, at queueAt) []pendingJob {
 	gangs := make(map[jobKey]*Gang)
 	for id := range c.queues.pending[leaf].others {
 		p := c.pods.at(id).pod
@@ -127,7 +127,6 @@ func (c *Cluster) guaranteedJobsAbove(leaf int, at queueAt) []pendingJob {
 			jobs = append(jobs, pendingJob{slices.MinFunc(g.Members, compareSeats), c.leastQuotaOf(g)})
 		}
 	}
-	known.store(c.updates, at, jobs)
 	return jobs
 }
 

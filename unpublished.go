@@ -15,4 +15,7 @@ func (clusterRules) Within(c *Cluster, p *Pod) string { return c.belongingOf(p).
 // HoldEveryPod tells a cluster that a pod which it lacks has been deleted, so that no commit may add one.
 func (clusterRules) HoldEveryPod(c *Cluster) { c.holdsEveryPod = true }
 
+// WasSkipped reports whether a decision has cost no search, because another refusal holds for it too.
+func (clusterRules) WasSkipped(d *Decision) bool { return d.isSkipped }
+
 var _ = Cluster{}.clusterDoor // only other packages open it, which the linter does not see

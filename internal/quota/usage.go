@@ -108,8 +108,8 @@ func (u Usage) OverWithoutBoth(part Usage, further Part, q, r int) int64 {
 
 // OverLimit returns by how much a queue is over its limit, zero if it is not.
 func (u Usage) OverLimit(q, r int) int64 {
-	limit := u.limits[q*len(u.resources)+r]
-	if limit == unlimited {
+	limit, isLimited := u.Limit(q, r)
+	if !isLimited {
 		return 0
 	}
 	return max(u.at(q, r).minus(limit), 0)

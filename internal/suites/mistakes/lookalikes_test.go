@@ -213,7 +213,7 @@ func TestPodChangedInPlaceIsFollowedOrRefused(t *testing.T) {
 	}
 }
 
-func TestSpreadingYieldsToANominationAndToPack(t *testing.T) {
+func TestSpreadingYieldsToANominationButNotToPack(t *testing.T) {
 	play(t, func(s *scene) {
 		s.load(preemption.ClusterState{Nodes: nodes("a", "b", "c"), Pods: list(
 			pod("web-0", "a", 100, 1), pod("web-1", "a", 100, 1), pod("web-2", "b", 100, 1), pod("web-3", "c", 100, 1))})
@@ -221,7 +221,7 @@ func TestSpreadingYieldsToANominationAndToPack(t *testing.T) {
 		for want, got := range map[string]*preemption.Result{
 			"b, by its replicas":   s.decide(preemption.Evaluator{}, pod("web-4", "", 100, 1)),
 			"a, by its nomination": s.decide(preemption.Evaluator{}, nominee),
-			"a, by Pack":           s.decide(preemption.Evaluator{Pack: preemption.CPU}, pod("web-4", "", 100, 1)),
+			"b, despite Pack":      s.decide(preemption.Evaluator{Pack: preemption.CPU}, pod("web-4", "", 100, 1)),
 			"a, as a stranger":     s.decide(preemption.Evaluator{}, pod("api-0", "", 100, 1)),
 		} {
 			if got.Node.Name != want[:1] {

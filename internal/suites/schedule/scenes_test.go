@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/unpublished"
 )
 
 const gpu = "gpu"
@@ -73,7 +74,9 @@ func deleted(p *preemption.Pod, due time.Time) *preemption.Pod {
 	return p
 }
 
-func isSkipped(d *preemption.Decision) bool { return strings.Contains(d.Refusal, "is ahead of it") }
+func isSkipped(d *preemption.Decision) bool {
+	return unpublished.Of(new(preemption.Cluster)).WasSkipped(d)
+}
 
 func describe(d *preemption.Decision) (steps []string) {
 	for _, p := range d.Stop {

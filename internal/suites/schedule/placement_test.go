@@ -1,0 +1,110 @@
+package schedule_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+// mixedPlatform has two nodes with GPUs, in the zone gpu, and then some without.
+func mixedPlatform(t *testing.T, plainNodes int) *platform {
+	s := newPlatform(t, 0)
+	for i := range 2 {
+		s.addNode(fmt.Sprint("gpu", i), "gpu", preemption.Resources{gpu: 8, preemption.CPU: 32, "fuse": 1})
+	}
+	for i := range plainNodes {
+		s.addNode(fmt.Sprint("plain", i), "plain", preemption.Resources{gpu: 0, preemption.CPU: 16, "fuse": 1})
+	}
+	return s
+}
+
+func withCores(cores int64, p *preemption.Pod) *preemption.Pod {
+	p.Requests[preemption.CPU] = cores
+	return p
+}
+
+func hasGPUs(node string) bool { return strings.HasPrefix(node, "gpu") }
+
+func TestWorkWithoutGPUsLeavesTheirNodesFree(t *testing.T) {
+	for _, form := range []string{"tasks", "service", "gang", "gang in a zone", "elastic gang"} {
+		for _, pack := range []string{"", preemption.CPU, gpu} {
+			t.Run(form+"/"+pack, func(t *testing.T) {
+				s, like := mixedPlatform(t, 4), withCores(8, sized(0, "etl", 0, ""))
+				s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Pack = pack }
+				if form == "service" {
+					ofService("etl", like)
+				} else if form != "tasks" {
+					inGroup("etl", like)
+				}
+				etl := s.job(like, 8)
+				switch form {
+				case "gang in a zone":
+					s.must(s.SetPodGroup(&preemption.PodGroup{Name: "etl", DisruptionMode: preemption.DisruptAll, Within: "zone"}))
+				case "elastic gang":
+					s.must(s.SetPodGroup(&preemption.PodGroup{Name: "etl", DisruptionMode: preemption.DisruptAll, MinCount: 2}))
+				}
+				s.play(time.Minute)
+				train := s.job(withCores(28, sized(8, "train", 9, "")), 2)
+				s.play(time.Minute)
+				s.want(0, slices.Concat(etl, train)...)
+			})
+		}
+	}
+}
+
+func TestWorkWithoutGPUsTakesTheirNodesOnlyForWhatIsLeft(t *testing.T) {
+	for _, group := range []string{"", "etl"} {
+		s := mixedPlatform(t, 2)
+		etl := s.job(inGroup(group, withCores(8, sized(0, "etl", 0, ""))), 5)
+		s.play(time.Minute)
+		if s.want(0, etl...); len(s.PodsOn(s.Node("gpu0")))+len(s.PodsOn(s.Node("gpu1"))) != 1 {
+			t.Errorf("with the group %q the pods are on %v, want only one on a node with GPUs", group, s.nodesOf(etl...))
+		}
+	}
+}
+
+// The one node without GPUs has room for all replicas.
+func TestAvoidingGPUsPutsNoWholeServiceOnOneNode(t *testing.T) {
+	for _, group := range []string{"", "web"} {
+		s := mixedPlatform(t, 1)
+		web := s.job(inGroup(group, ofService("web", withCores(1, sized(0, "web", 0, "")))), 6)
+		s.play(time.Minute)
+		if nodes := s.nodesOf(web...); len(nodes) < 2 || group == "" && len(s.PodsOn(s.Node("plain0"))) != 5 {
+			t.Errorf("with the group %q the replicas are on %v", group, nodes)
+		}
+	}
+}
+
+func TestANodeThatGainsGPUsIsAvoided(t *testing.T) {
+	s := mixedPlatform(t, 2)
+	s.job(withCores(1, sized(0, "early", 0, "")), 1)
+	s.play(time.Minute)
+	s.must(s.UpdateNode(&preemption.Node{Name: "plain0", Allocatable: preemption.Resources{gpu: 8, preemption.CPU: 16, "fuse": 1}}))
+	late := s.job(withCores(1, sized(0, "late", 0, "")), 1)
+	if s.play(time.Minute); !slices.Equal(s.nodesOf(late...), []string{"plain1"}) {
+		t.Errorf("it runs on %v, want plain1", s.nodesOf(late...))
+	}
+}
+
+// A hook makes the library test every node, which must not change the choice.
+func TestTestingEveryNodeAvoidsGPUsToo(t *testing.T) {
+	s := mixedPlatform(t, 2)
+	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Sampling = &preemption.Sampling{Min: 10} }
+	web := s.job(ofService("web", withCores(1, sized(0, "web", 0, ""))), 4)
+	if s.play(time.Minute); len(s.nodesOf(web...)) != 2 || slices.ContainsFunc(s.nodesOf(web...), hasGPUs) {
+		t.Errorf("the replicas are on %v, want both nodes without GPUs", s.nodesOf(web...))
+	}
+}
+
+func TestPackLeavesReplicasApart(t *testing.T) {
+	s := newPlatform(t, 3)
+	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Pack = gpu }
+	web, tasks := s.job(ofService("web", sized(1, "web", 5, "")), 3), s.job(sized(1, "task", 0, ""), 3)
+	if s.play(time.Minute); len(s.nodesOf(web...)) != 3 || len(s.nodesOf(tasks...)) != 1 {
+		t.Errorf("the replicas are on %v and the tasks on %v, want three nodes and one", s.nodesOf(web...), s.nodesOf(tasks...))
+	}
+}

@@ -1,0 +1,169 @@
+package schedule_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+const (
+	mustWait = "it has to wait for pods that it may not evict"
+	tooLarge = "it would not fit even on empty nodes: "
+)
+
+// Four full nodes of 8 GPUs and 32 cores stand in two zones.
+func TestARefusalSaysWhy(t *testing.T) {
+	one := func(gpus int64, change func(*preemption.Pod)) func(*platform) {
+		return func(s *platform) {
+			p := sized(gpus, "new-0", 0, "")
+			change(p)
+			s.add(p)
+		}
+	}
+	gang := func(size int, gpus int64, group preemption.PodGroup, change func(*preemption.Pod)) func(*platform) {
+		return func(s *platform) {
+			p := inGroup("new", sized(gpus, "new", 0, ""))
+			change(p)
+			s.job(p, size)
+			group.Name, group.DisruptionMode = "new", preemption.DisruptAll
+			s.must(s.SetPodGroup(&group))
+		}
+	}
+	asItIs, anywhere, inZone := func(*preemption.Pod) {}, preemption.PodGroup{}, preemption.PodGroup{Within: "zone"}
+	apart := func(p *preemption.Pod) {
+		p.Labels = map[string]string{"app": "new"}
+		term := preemption.PodAffinityTerm{TopologyKey: "host", Selector: &preemption.Selector{MatchLabels: p.Labels}}
+		p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
+	}
+	withLauncher := func(s *platform) {
+		gang(4, 8, anywhere, asItIs)(s)
+		s.add(inGroup("new", sized(1, "new-launcher", 0, "")))
+	}
+	for _, c := range []struct {
+		add  func(*platform)
+		want string
+	}{
+		{one(8, asItIs), mustWait},
+		{one(8, func(p *preemption.Pod) { p.PreemptionPolicy = preemption.PreemptNever }), mustWait + "; its policy is PreemptNever"},
+		{one(16, asItIs), tooLarge + "a pod requests 16 gpu, and the nodes that it may use have at most 8"},
+		{one(1, func(p *preemption.Pod) { p.Requests["tpu"] = 1 }), tooLarge + "a pod requests 1 tpu, and the nodes that it may use have at most 0"},
+		{one(1, func(p *preemption.Pod) { p.NodeSelector = map[string]string{"zone": "c"} }),
+			tooLarge + "filters rule out 4 of 4 nodes: 4 node(s) didn't match Pod's node affinity/selector"},
+		{one(1, func(p *preemption.Pod) { p.Constraints = spreading(selecting("app")) }),
+			tooLarge + "filters rule out 4 of 4 nodes: 4 node(s) didn't match pod topology spread constraints (missing required label)"},
+		{func(s *platform) {
+			s.addNode("wide", "a", preemption.Resources{preemption.CPU: 64})
+			s.add(withCores(64, sized(1, "new-0", 0, "")))
+		}, tooLarge + "no node that a pod may use has 64m cpu and 1 gpu"},
+		{func(s *platform) {
+			s.must(s.AddNode(&preemption.Node{Name: "large", Unschedulable: true, Allocatable: preemption.Resources{gpu: 16}}))
+			one(16, asItIs)(s)
+		}, "it needs nodes that are unschedulable"},
+
+		{gang(4, 8, anywhere, asItIs), mustWait},
+		{gang(5, 8, anywhere, asItIs), tooLarge + "it needs room for 5 pods, but gpu leaves room for 4"},
+		{gang(5, 8, preemption.PodGroup{MinCount: 4}, asItIs), mustWait},
+		{gang(4, 4, inZone, asItIs), mustWait},
+		{gang(3, 5, inZone, asItIs), tooLarge + "it needs room for 3 pods in one zone, but gpu leaves room for 2"},
+		{gang(1, 1, preemption.PodGroup{Within: "rack"}, asItIs), tooLarge + "no node has the label rack"},
+		{gang(4, 1, anywhere, apart), mustWait},
+		{gang(5, 1, anywhere, apart), tooLarge + "it needs room for 5 pods, but their anti-affinity leaves room for 4"},
+		{gang(5, 1, anywhere, func(p *preemption.Pod) { p.HostPorts = []preemption.HostPort{{Port: 80}} }),
+			tooLarge + "it needs room for 5 pods, but a host port leaves room for 4"},
+		{withLauncher, tooLarge + "its pods request 33 gpu, and the nodes have at most 32"},
+	} {
+		s := newPlatform(t, 0)
+		for i := range 4 {
+			s.addNode(fmt.Sprint("n", i), "ab"[i/2:][:1], preemption.Resources{gpu: 8, preemption.CPU: 32})
+		}
+		s.fill("")
+		c.add(s)
+		if s.play(time.Second); s.refusal["new-0"] != c.want && !(c.want == mustWait && strings.HasPrefix(s.refusal["new-0"], mustWait+";")) {
+			t.Errorf("got %q, want %q", s.refusal["new-0"], c.want)
+		}
+	}
+}
+
+func TestARefusalGivesTheFiguresOfItsTeam(t *testing.T) {
+	for gpus, want := range map[int64]string{
+		2: mustWait,
+		4: "its team's guarantee does not cover it, so it cannot reclaim room: queue ads is guaranteed 10 gpu and uses 8, and it requests 4",
+		6: "its team's limit is in the way: queue sales may use 12 gpu and uses 8, and it requests 6",
+	} {
+		for _, group := range []string{"", "new"} {
+			s := newPlatform(t, 2)
+			s.must(s.SetQueue(&preemption.Queue{Name: "sales", Limit: preemption.Resources{gpu: 12}}))
+			s.must(s.SetQueue(&preemption.Queue{Name: "ads", Parent: "sales", Guarantee: preemption.Resources{gpu: 10}}))
+			s.must(s.SetQueue(&preemption.Queue{Name: "lab", Guarantee: preemption.Resources{gpu: 8}}))
+			s.add(inQueue("ads", sized(8, "ours", 0, "n0")), inQueue("lab", sized(8, "theirs", 0, "n1")))
+			s.job(inGroup(group, inQueue("ads", sized(gpus/2, "new", 0, ""))), 2)
+			if group == "" {
+				s.change("new-0", func(p *preemption.Pod) { p.Requests = preemption.Resources{gpu: gpus} })
+			}
+			if s.play(time.Second); s.refusal["new-0"] != want {
+				t.Errorf("with the group %q got %q, want %q", group, s.refusal["new-0"], want)
+			}
+		}
+	}
+}
+
+// The second pod costs no search, because it needs more than the first. Its reason is another one all the same.
+func TestASkippedPodGetsItsOwnReason(t *testing.T) {
+	s := newPlatform(t, 1)
+	s.fill("")
+	secret, large := sized(8, "secret", 0, ""), sized(16, "large", 0, "")
+	secret.Namespace, large.Namespace = "a", "b"
+	s.add(secret, large)
+	for d, err := range s.Schedule(s.Context(), noon, nil) {
+		if s.must(err); d.Pods[0].Name == "large" && (!isSkipped(d) || !strings.HasPrefix(d.Refusal, tooLarge) || strings.Contains(d.Refusal, "secret")) {
+			t.Errorf("it is skipped: %t, with the refusal %q", isSkipped(d), d.Refusal)
+		}
+	}
+}
+
+// The judge is a search on a cluster that has only the nodes. The refusal may not say that about a gang which fits there, and
+// has to say it about a single pod which does not.
+func TestARefusalIsRightAboutEmptyNodes(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "too large", func(w *world) {
+		if w.state.Nodes = w.state.Nodes[:1+w.seed%4]; w.seed%2 == 0 {
+			w.state.Nodes[0].Allocatable[gpu] = 3
+		}
+		w.restart()
+		empty, err := preemption.NewCluster(preemption.ClusterState{Nodes: w.state.Nodes})
+		w.must(err)
+		w.judge = func(d *preemption.Decision) {
+			var group *preemption.PodGroup
+			for _, g := range w.cluster.State().PodGroups {
+				if g.Name == d.Pods[0].Group {
+					group = g
+				}
+			}
+			if d.Refusal == "" || group != nil && (group.MinCount > 0 || group.Parent != "") {
+				return
+			}
+			g := new(preemption.Gang)
+			for _, p := range d.Pods {
+				p = p.Clone()
+				p.Group, p.Queue, p.NominatedNode = "", "", ""
+				g.Members = append(g.Members, p)
+			}
+			if group != nil {
+				g.Within = group.Within
+			}
+			r, err := new(preemption.Evaluator).PreemptGroup(w.Context(), empty, g, nil)
+			w.must(err)
+			fits, isTooLarge := r.Outcome == preemption.OutcomeFits, strings.HasPrefix(d.Refusal, tooLarge)
+			if isTooLarge {
+				w.count["too large"]++
+			}
+			if fits && isTooLarge || !fits && !isTooLarge && len(d.Pods) == 1 && d.Pods[0].Constraints == nil {
+				w.Fatalf("seed %d: %s fits on empty nodes: %t, but %s", w.seed, d.Pods[0].Name, fits, d.Refusal)
+			}
+		}
+		w.busyCycles = 8
+		w.play(nil)
+	})
+}

@@ -1,0 +1,73 @@
+package preemption
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.com/preemption/internal/quota"
+	"example.com/preemption/internal/reclaim"
+)
+
+// This file words [Decision.Refusal] for the owner of a job. It reads only the applicant, the nodes and the queues. So the text
+// costs no search, and says nothing about another team's pods.
+
+// explain says why an applicant is refused. The note is what its search has found out, and may be empty.
+func (s *scheduling) explain(a *applicant, e *Evaluator, note string) string {
+	g := a.asGang(s.cluster)
+	if why := s.sizes.whyTooLarge(g, e.Filters); why != "" {
+		return why
+	}
+	why := s.whyOverQuota(g)
+	if why == "" {
+		why = "it has to wait for pods that it may not evict"
+		if slices.ContainsFunc(a.pods, func(p *Pod) bool { return len(p.constraints().PodAffinity) > 0 }) {
+			why += ", or for those that its pod affinity needs"
+		}
+	}
+	return strings.TrimSuffix(why+"; "+note, "; ")
+}
+
+// noteOf returns what a search adds to a refusal. Its whole reason can name a member, so that is only for a refusal that no
+// other applicant will share.
+func noteOf(r ruling, isShared bool) string {
+	switch {
+	case r.Reason == ReasonNever:
+		return "its policy is PreemptNever"
+	case !isShared:
+		return strings.TrimLeft(strings.TrimPrefix(r.Reason, ReasonNoGangVictims), "; ")
+	case r.CutShort:
+		return reasonCutShort
+	}
+	return ""
+}
+
+// whyOverQuota names the lowest queue whose limit the applicant would exceed, or else the guarantee that leaves it no claim.
+func (s *scheduling) whyOverQuota(g *Gang) string {
+	c := s.cluster
+	if len(c.queues.list) == 0 || c.standingOf(g.Members[0].Queue, g.Priority) != reclaim.InQuota {
+		return ""
+	}
+	use, leaf, wanted := c.queues.usage, c.queueIndexOf(g.Members[0].Queue), c.leastQuotaOf(g)
+	figures := func(q, r int, verb string, allowed int64) string {
+		name := use.Resources()[r]
+		return fmt.Sprintf("%s %s %s %s and uses %s, and it requests %s", queueName(use.Name(q)), verb, formatAmount(name, allowed), name,
+			formatAmount(name, use.Use(q, r)), formatAmount(name, wanted[r]))
+	}
+	for q := leaf; q != quota.None; q = use.Parent(q) {
+		for r, amount := range wanted {
+			if limit, isLimited := use.Limit(q, r); isLimited && amount > 0 && saturated(use.Use(q, r), amount) > limit {
+				return "its team's limit is in the way: " + figures(q, r, "may use", limit)
+			}
+		}
+	}
+	if s.line.claims.footingOf(g) != reclaim.NoClaim {
+		return ""
+	}
+	for r, amount := range wanted {
+		if use.Counted(leaf, wanted, r) && saturated(use.OverGuarantee(leaf, r), amount) > 0 {
+			return "its team's guarantee does not cover it, so it cannot reclaim room: " + figures(leaf, r, "is guaranteed", use.Guarantee(leaf, r))
+		}
+	}
+	return ""
+}

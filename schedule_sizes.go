@@ -1,0 +1,277 @@
+package preemption
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Would a refused pod or gang fit if the nodes were empty? This file says no only where counting proves it. So a gang whose
+// roles would each fit, and whose sums would too, is taken to fit.
+
+// A sizeCheck keeps what it has read of the nodes, so that a long queue reads them once.
+type sizeCheck struct {
+	cluster     *Cluster
+	nodeUpdates uint64
+	pools       []*nodePool // the latest ones
+}
+
+const (
+	mostPools      = 16
+	notEvenIfEmpty = "it would not fit even on empty nodes: "
+)
+
+// whyTooLarge returns "" if the gang's minimum might fit.
+func (s *sizeCheck) whyTooLarge(g *Gang, filters []Filter) string {
+	if updates := s.cluster.engine.nodeUpdates; s.nodeUpdates != updates {
+		s.nodeUpdates, s.pools = updates, nil
+	}
+	if s.lackOf(g, filters, false) == "" {
+		return ""
+	}
+	if lack := s.lackOf(g, filters, true); lack != "" {
+		return notEvenIfEmpty + lack
+	}
+	return "it needs nodes that are unschedulable"
+}
+
+// A role is some equal members, of which the gang needs so many.
+type role struct {
+	members []*Pod
+	needed  int
+	demands []demand
+	pool    *nodePool
+}
+
+func (s *sizeCheck) lackOf(g *Gang, filters []Filter, usesCordoned bool) string {
+	var roles []role
+	for at := 0; at < len(g.Members); {
+		first, end := g.Members[at], at+1
+		for end < len(g.Members) && sameSize(first, g.Members[end]) {
+			end++
+		}
+		needed := max(end-at-(len(g.Members)-g.minCount()), min(end, g.Required)-at)
+		if needed > 0 {
+			r := role{g.Members[at:end], needed, demandOf(first), s.poolFor(first, filters, usesCordoned)}
+			if lack := r.pool.lackFor(r.demands); lack != "" {
+				return lack
+			}
+			roles = append(roles, r)
+		}
+		at = end
+	}
+	if len(g.Members) == 1 && g.Within == "" {
+		return ""
+	}
+	return s.lackInEveryDomain(g, roles)
+}
+
+func sameSize(a, b *Pod) bool {
+	return maps.Equal(a.Requests, b.Requests) && slices.Equal(a.HostPorts, b.HostPorts) && sameNodeRules(a, b)
+}
+
+func sameNodeRules(a, b *Pod) bool {
+	return maps.Equal(a.NodeSelector, b.NodeSelector) && slices.Equal(a.Tolerations, b.Tolerations) && a.Constraints.equal(b.Constraints)
+}
+
+// lackInEveryDomain describes the domain that comes closest, unless one is large enough.
+func (s *sizeCheck) lackInEveryDomain(g *Gang, roles []role) string {
+	domains, where := s.cluster.domainsOf(g.Within), ""
+	if g.Within != "" {
+		where = " in one " + g.Within
+	}
+	if len(domains) == 0 {
+		return "no node has the label " + g.Within
+	}
+	var sums []demand
+	if len(roles) > 1 && roles[0].pool.filters.resources && g.minCount() == len(g.Members) {
+		all := make(Resources)
+		for _, r := range roles {
+			for _, d := range r.demands {
+				all[d.name] = requestOfAll(g.Members, d.name)
+			}
+		}
+		sums = demandOf(&Pod{Requests: all})
+	}
+	closest, describe := -1.0, func() string { return "" }
+	for _, d := range domains {
+		share, words := 1.0, describe
+		for _, r := range roles {
+			if places, cause := r.placesIn(s.cluster, d); places < r.needed && float64(places)/float64(r.needed) < share {
+				share, words = float64(places)/float64(r.needed), func() string {
+					return fmt.Sprintf("it needs room for %s%s, but %s leaves room for %d", plural(r.needed, "pod"), where, cause, places)
+				}
+			}
+		}
+		for _, sum := range sums {
+			if has := allocatableOf(d.nodes, sum); share == 1 && has < sum.amount {
+				share, words = min(float64(has)/float64(sum.amount), 0.999), func() string {
+					return fmt.Sprintf("its pods request %s%s, and the nodes have at most %s", sum, where, formatAmount(sum.name, has))
+				}
+			}
+		}
+		if share == 1 {
+			return ""
+		}
+		if share > closest {
+			closest, describe = share, words
+		}
+	}
+	return describe()
+}
+
+// allocatableOf adds up a resource until there is enough.
+func allocatableOf(nodes []*Node, wanted demand) (sum int64) {
+	for i := 0; i < len(nodes) && sum < wanted.amount; i++ {
+		sum = saturated(sum, nodes[i].Allocatable[wanted.name])
+	}
+	return sum
+}
+
+func (d demand) String() string { return formatAmount(d.name, d.amount) + " " + d.name }
+
+// placesIn counts the members that an empty domain takes, until there are enough. The cause says what bounds that number.
+func (r role) placesIn(c *Cluster, d domain) (places int, cause string) {
+	apartBy, taken := r.keyThatKeepsApart(), make(map[string]bool)
+	for _, n := range d.nodes {
+		if places >= r.needed {
+			break
+		}
+		if !r.pool.statusOf(n).Fits() {
+			continue
+		}
+		here, bound := int64(r.needed), ""
+		if r.pool.filters.resources {
+			here, bound = min(here, c.podLimit(n)), "the limit of pods on a node"
+			for _, wanted := range r.demands {
+				if most := n.Allocatable[wanted.name] / wanted.amount; most < here {
+					here, bound = most, wanted.name
+				}
+			}
+		}
+		if here > 1 && r.pool.filters.ports && clashes(r.members[0].HostPorts, r.members[0].HostPorts) > 0 {
+			here, bound = 1, "a host port"
+		}
+		if value, isLabelled := n.Labels[apartBy]; isLabelled && here > 0 {
+			if here, bound = 1, "their anti-affinity"; taken[value] {
+				here = 0
+			}
+			taken[value] = true
+		}
+		if places += int(here); here > 0 || places == 0 {
+			cause = bound
+		}
+	}
+	return places, cmp.Or(cause, "their choice of nodes")
+}
+
+// keyThatKeepsApart returns the topology key of a term by which all members avoid each other, or "".
+func (r role) keyThatKeepsApart() string {
+	for _, term := range r.members[0].constraints().PodAntiAffinity {
+		isOutside := func(p *Pod) bool { return term.Selector == nil || !term.Selector.matches(p.Labels) }
+		inOwnNamespace := len(term.Namespaces) == 0 && term.NamespaceSelector == nil || slices.Contains(term.Namespaces, r.members[0].Namespace)
+		if inOwnNamespace && slices.Contains(r.pool.filters.own, InterPodAffinity()) && !slices.ContainsFunc(r.members, isOutside) {
+			return term.TopologyKey
+		}
+	}
+	return ""
+}
+
+// A nodePool is the nodes that a pod's selector, tolerations and constraints allow. It reads them only as far as it has to.
+type nodePool struct {
+	pod          *Pod
+	filters      sortedFilters
+	usesCordoned bool
+
+	unread   []*Node
+	largest  []*Node // of those read, the ones that no other one covers
+	ruledOut rejections
+}
+
+func (s *sizeCheck) poolFor(p *Pod, filters []Filter, usesCordoned bool) *nodePool {
+	pool := &nodePool{pod: p, filters: sortedDefaults, usesCordoned: usesCordoned, unread: s.cluster.nodes}
+	if filters != nil { // these may read anything of the pod
+		pool.filters = sortFilters(filters)
+		return pool
+	}
+	for _, known := range slices.Backward(s.pools) {
+		if known.usesCordoned == usesCordoned && sameNodeRules(known.pod, p) {
+			return known
+		}
+	}
+	s.pools = append(s.pools[max(len(s.pools)-mostPools+1, 0):], pool)
+	return pool
+}
+
+func (x *nodePool) statusOf(n *Node) Status {
+	if n.Unschedulable && x.usesCordoned {
+		open := *n
+		open.Unschedulable, n = false, &open
+	}
+	for i := range x.filters.rules {
+		if rule := &x.filters.rules[i]; rule.kept == nil {
+			if status := rule.answer(x.pod, n); !status.Fits() {
+				status.Filter = rule.name
+				return status
+			}
+		}
+	}
+	for _, spread := range x.pod.constraints().TopologySpread {
+		if _, isLabelled := n.Labels[spread.TopologyKey]; !isLabelled && slices.Contains(x.filters.own, PodTopologySpread()) {
+			return spreadUnlabelled
+		}
+	}
+	return Status{}
+}
+
+// lackFor says why no node of the pool has enough for one pod, or returns "".
+func (x *nodePool) lackFor(demands []demand) string {
+	isEnough := func(n *Node) bool {
+		return !x.filters.resources || !slices.ContainsFunc(demands, func(d demand) bool { return d.amount > n.Allocatable[d.name] })
+	}
+	if slices.ContainsFunc(x.largest, isEnough) {
+		return ""
+	}
+	for len(x.unread) > 0 {
+		n := x.unread[0]
+		if x.unread = x.unread[1:]; x.read(n) && isEnough(n) {
+			return ""
+		}
+	}
+	if len(x.largest) == 0 {
+		return x.ruledOut.appendTo("")
+	}
+	var all []string
+	for _, d := range demands {
+		most := slices.MaxFunc(x.largest, func(a, b *Node) int { return cmp.Compare(a.Allocatable[d.name], b.Allocatable[d.name]) }).Allocatable[d.name]
+		if most < d.amount {
+			return x.ruledOut.appendTo(fmt.Sprintf("a pod requests %s, and the nodes that it may use have at most %s", d, formatAmount(d.name, most)))
+		}
+		all = append(all, d.String())
+	}
+	return x.ruledOut.appendTo("no node that a pod may use has " + strings.Join(all, " and "))
+}
+
+// read reports whether a node is in the pool.
+func (x *nodePool) read(n *Node) bool {
+	x.ruledOut.nodes++
+	if status := x.statusOf(n); !status.Fits() {
+		x.ruledOut.add(status)
+		return false
+	}
+	if !slices.ContainsFunc(x.largest, func(other *Node) bool { return covers(other, n) }) {
+		x.largest = append(slices.DeleteFunc(x.largest, func(other *Node) bool { return covers(n, other) }), n)
+	}
+	return true
+}
+
+func covers(n, other *Node) bool {
+	for name, amount := range other.Allocatable {
+		if amount > n.Allocatable[name] {
+			return false
+		}
+	}
+	return true
+}
