@@ -142,12 +142,12 @@ func (c *Cluster) nomineesMayBlockHigherPriority() bool {
 	if len(c.nominations) == 0 || !c.follows(groupsRaisePriority) {
 		return false
 	}
-	for id := range c.nominations {
-		if p := c.pods.at(id).pod; len(c.queues.list) > 0 || c.nomineePriority(p) > p.Priority {
+	for id := range c.nominatedMembers {
+		if p := c.pods.at(id).pod; c.nomineePriority(p) > p.Priority {
 			return true
 		}
 	}
-	return false
+	return len(c.queues.list) > 0
 }
 
 // yields reports whether a nominated pod gives up its reserved capacity to a preemptor of this priority. The nominee

@@ -46,10 +46,10 @@ type need struct {
 // terms are what two applicants must have in common.
 type terms struct {
 	isGang, isPatient, mayPreempt bool
+	minCount, required            int // these are zero unless the group is elastic
 	queue, within                 string
-	// These are zero without tenants. With them, a lower priority or a larger request can give a claim.
+	// priority is zero without tenants. With them, a lower priority can give a claim.
 	priority int32
-	size     int64
 
 	hasEligible, waits, anyPriority, anyClaim bool
 	spares, counts, ignores                   bool
@@ -79,19 +79,17 @@ func (m *refusals) termsOf(a *applicant, e *Evaluator) (terms, bool) {
 	}
 	if a.gang != nil {
 		t.isGang, t.within, t.mayPreempt = true, a.gang.Within, a.gang.mayPreempt()
+		t.minCount, t.required = a.gang.MinCount, a.gang.Required
 	}
 	if c.follows(quotasChooseVictims) {
 		t.priority = a.priority
-		for _, amount := range first.Requests {
-			t.size += amount
-		}
 	}
 	return t, true
 }
 
 // standsApart reports whether an applicant has room or victims of its own, or a group that has a say in its decision.
 func (c *Cluster) standsApart(a *applicant) bool {
-	if g := a.group; g != nil && (g.Parent != "" || g.elastic() || len(c.inGroup[objectKey{g.Namespace, g.Name}]) > 0) {
+	if g := a.group; g != nil && (g.Parent != "" || len(c.inGroup[objectKey{g.Namespace, g.Name}]) > 0) {
 		return true
 	}
 	return len(c.victimsByDecision(a.pods)) > 0 || slices.ContainsFunc(a.pods, func(p *Pod) bool {
@@ -159,23 +157,25 @@ func (m *refusals) add(t terms, added *knownRefusal, e *Evaluator) {
 }
 
 // needsNoLess reports whether an applicant has no chance that a refused one lacked. A search that was not complete is sure to
-// fail only for an equal applicant. So is one with constraints, by which a further member or victim can help.
+// fail only for an equal applicant. So is one with constraints, by which a further member or victim can help. Among tenants
+// only the amounts may be larger, because a request for a further resource can give a claim.
 func (m *refusals) needsNoLess(a *applicant, r *knownRefusal) bool {
 	if a.priority > r.priority || len(a.pods) < len(r.pods) {
 		return false
 	}
-	mustEqual := !r.isProved || r.isConstrained || m.cluster.follows(quotasChooseVictims)
-	if mustEqual && (a.priority != r.priority || len(a.pods) != len(r.pods)) {
+	mustEqual := !r.isProved || r.isConstrained
+	mustBeAlike := mustEqual || m.cluster.follows(quotasChooseVictims)
+	if mustBeAlike && (a.priority != r.priority || len(a.pods) != len(r.pods)) {
 		return false
 	}
 	for i, refused := range r.pods {
 		p := a.pods[i]
-		if p.Priority > refused.Priority || mustEqual && (p.Priority != refused.Priority || len(p.Requests) != len(refused.Requests)) ||
+		if p.Priority > refused.Priority || mustBeAlike && (p.Priority != refused.Priority || len(p.Requests) != len(refused.Requests)) ||
 			m.someLeaveBetween(p.Priority, refused.Priority) {
 			return false
 		}
 		for _, need := range r.needs[i] {
-			if requested := p.Requests[need.name]; requested < need.amount || mustEqual && requested != need.amount {
+			if requested := p.Requests[need.name]; requested < need.amount || (mustEqual || mustBeAlike && need.amount == 0) && requested != need.amount {
 				return false
 			}
 		}

@@ -28,7 +28,7 @@ func (s *sizeCheck) whyTooLarge(g *Gang, filters []Filter) string {
 	if updates := s.cluster.engine.nodeUpdates; s.nodeUpdates != updates {
 		s.nodeUpdates, s.pools = updates, nil
 	}
-	if s.lackOf(g, filters, false) == "" {
+	if p := g.Members[0]; len(g.Members) == 1 && g.Within == "" && s.poolFor(p, filters, false).isKnownToHold(p) || s.lackOf(g, filters, false) == "" {
 		return ""
 	}
 	if lack := s.lackOf(g, filters, true); lack != "" {
@@ -191,16 +191,15 @@ type nodePool struct {
 }
 
 func (s *sizeCheck) poolFor(p *Pod, filters []Filter, usesCordoned bool) *nodePool {
-	pool := &nodePool{pod: p, filters: sortedDefaults, usesCordoned: usesCordoned, unread: s.cluster.nodes}
 	if filters != nil { // these may read anything of the pod
-		pool.filters = sortFilters(filters)
-		return pool
+		return &nodePool{pod: p, filters: sortFilters(filters), usesCordoned: usesCordoned, unread: s.cluster.nodes}
 	}
 	for _, known := range slices.Backward(s.pools) {
 		if known.usesCordoned == usesCordoned && sameNodeRules(known.pod, p) {
 			return known
 		}
 	}
+	pool := &nodePool{pod: p, filters: sortedDefaults, usesCordoned: usesCordoned, unread: s.cluster.nodes}
 	s.pools = append(s.pools[max(len(s.pools)-mostPools+1, 0):], pool)
 	return pool
 }
@@ -224,6 +223,11 @@ func (x *nodePool) statusOf(n *Node) Status {
 		}
 	}
 	return Status{}
+}
+
+// isKnownToHold answers for most pods of a long queue, and allocates nothing.
+func (x *nodePool) isKnownToHold(p *Pod) bool {
+	return slices.ContainsFunc(x.largest, func(n *Node) bool { return covers(n.Allocatable, p.Requests) })
 }
 
 // lackFor says why no node of the pool has enough for one pod, or returns "".
@@ -261,15 +265,15 @@ func (x *nodePool) read(n *Node) bool {
 		x.ruledOut.add(status)
 		return false
 	}
-	if !slices.ContainsFunc(x.largest, func(other *Node) bool { return covers(other, n) }) {
-		x.largest = append(slices.DeleteFunc(x.largest, func(other *Node) bool { return covers(n, other) }), n)
+	if !slices.ContainsFunc(x.largest, func(other *Node) bool { return covers(other.Allocatable, n.Allocatable) }) {
+		x.largest = append(slices.DeleteFunc(x.largest, func(other *Node) bool { return covers(n.Allocatable, other.Allocatable) }), n)
 	}
 	return true
 }
 
-func covers(n, other *Node) bool {
-	for name, amount := range other.Allocatable {
-		if amount > n.Allocatable[name] {
+func covers(has, wanted Resources) bool {
+	for name, amount := range wanted {
+		if amount > has[name] {
 			return false
 		}
 	}

@@ -118,6 +118,15 @@ func (x *search) besideHeld(p *plane, node int, violations int64) bool {
 	return true
 }
 
+// HoldsAny reports whether a pod is held on a node.
+func (t *Table) HoldsAny(node int) bool { return t.held.weakest[node] != 0 }
+
+// HeldAgainst sums what the pods that hold their place against a query take in one dimension.
+func (t *Table) HeldAgainst(q *Query, node, dim int) int64 {
+	x := search{Table: t, Query: q}
+	return x.heldAmount(node, dim)
+}
+
 // heldAmount sums what the pods that hold their place against the preemptor
 // take in one dimension.
 func (x *search) heldAmount(node, dim int) int64 {

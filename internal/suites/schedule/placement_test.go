@@ -108,3 +108,14 @@ func TestPackLeavesReplicasApart(t *testing.T) {
 		t.Errorf("the replicas are on %v and the tasks on %v, want three nodes and one", s.nodesOf(web...), s.nodesOf(tasks...))
 	}
 }
+
+// Each node's old pod leaves room for all three replicas, and they are all due at once.
+func TestReplicasThatWaitAreSpread(t *testing.T) {
+	s := newPlatform(t, 3)
+	s.fill("")
+	s.stop(s.State().Pods...)
+	web := s.job(ofService("web", sized(1, "web", 0, "")), 3)
+	if s.play(time.Minute); len(s.nodesOf(web...)) != 3 {
+		t.Errorf("the replicas are on %v, want three nodes", s.nodesOf(web...))
+	}
+}

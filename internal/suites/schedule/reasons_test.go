@@ -128,8 +128,8 @@ func TestASkippedPodGetsItsOwnReason(t *testing.T) {
 // has to say it about a single pod which does not.
 func TestARefusalIsRightAboutEmptyNodes(t *testing.T) {
 	inLivelyWorlds(t, scheduler{}, "too large", func(w *world) {
-		if w.state.Nodes = w.state.Nodes[:1+w.seed%4]; w.seed%2 == 0 {
-			w.state.Nodes[0].Allocatable[gpu] = 3
+		for i, n := range w.state.Nodes {
+			n.Allocatable[gpu] = 2 + int64(w.seed+uint64(i))%int64(1+w.seed%7)
 		}
 		w.restart()
 		empty, err := preemption.NewCluster(preemption.ClusterState{Nodes: w.state.Nodes})

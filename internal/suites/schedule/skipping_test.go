@@ -111,8 +111,12 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			p.b.Priority = 3
 		},
 
-		"it is lower among tenants":      func(p pair) { p.amongTenants(); p.b.Priority-- },
-		"it is larger among tenants":     func(p pair) { p.amongTenants(); p.b.Requests[gpu]++ },
+		"it is lower among tenants":         func(p pair) { p.amongTenants(); p.b.Priority-- },
+		"it needs a CPU too, among tenants": func(p pair) { p.amongTenants(); p.b.Requests[preemption.CPU] = 1 },
+		"it needs a CPU instead of none, among tenants": func(p pair) {
+			p.amongTenants()
+			p.a.Requests[preemption.CPU], p.b.Requests[preemption.CPU] = 0, 1
+		},
 		"it is lower, with constraints":  func(p pair) { p.constrainBoth(avoiding(selecting("tier"))); p.b.Priority-- },
 		"it is larger, with constraints": func(p pair) { p.constrainBoth(avoiding(selecting("tier"))); p.b.Requests[gpu]++ },
 		"it needs a CPU too, with constraints": func(p pair) {
@@ -131,7 +135,10 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			labelB(p)
 		},
 
-		"its gang is elastic": func(p pair) { p.inGangs(preemption.PodGroup{MinCount: 1}) },
+		"only its gang is elastic": func(p pair) {
+			p.inGangs(preemption.PodGroup{})
+			p.must(p.SetPodGroup(&preemption.PodGroup{Name: "b", DisruptionMode: preemption.DisruptAll, MinCount: 1}))
+		},
 		"its gang has a parent": func(p pair) {
 			p.must(p.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "parent"}))
 			p.inGangs(preemption.PodGroup{Parent: "parent"})
@@ -168,6 +175,8 @@ func TestAPodThatCannotFareBetterCostsNoSearch(t *testing.T) {
 		"it is lower and larger":                   func(p pair) { p.b.Priority--; p.b.Requests[gpu]++ },
 		"it has the same node selector":            func(p pair) { p.both(func(q *preemption.Pod) { q.NodeSelector = map[string]string{"rack": "0"} }) },
 		"it is equal among tenants":                pair.amongTenants,
+		"it is larger among tenants":               func(p pair) { p.amongTenants(); p.b.Requests[gpu]++ },
+		"it is an equal elastic gang":              func(p pair) { p.inGangs(preemption.PodGroup{MinCount: 1}) },
 		"it is an equal gang":                      func(p pair) { p.inGangs(preemption.PodGroup{}) },
 		"it is younger, and no pod is terminating": func(p pair) { p.a.Arrived = noon.Add(-time.Hour) },
 		"only a higher pod is terminating":         func(p pair) { p.beside("old", 8); p.b.Priority-- },
