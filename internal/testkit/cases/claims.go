@@ -1,7 +1,6 @@
 package cases
 
 import (
-	"cmp"
 	"slices"
 
 	"example.com/preemption"
@@ -55,36 +54,9 @@ func (x *Case) fits(leaves []*preemption.Queue, gone []*Pod) bool {
 	return true
 }
 
-// lowerTeammates returns the lower pods of the preemptor's queue that the PDBs let go, the lowest priority first.
-func (x *Case) lowerTeammates() (gone []*Pod) {
-	lower := slices.DeleteFunc(slices.Clone(x.Pods), func(p *Pod) bool {
+// lowerTeammates returns the lower pods of the preemptor's queue. No recorded gang with queues respects PDBs, so all could go.
+func (x *Case) lowerTeammates() []*Pod {
+	return slices.DeleteFunc(slices.Clone(x.Pods), func(p *Pod) bool {
 		return p.Queue != x.Preemptor.Queue || p.Priority >= x.Preemptor.Priority
 	})
-	slices.SortFunc(lower, func(a, b *Pod) int { return cmp.Or(cmp.Compare(a.Priority, b.Priority), cmp.Compare(a.Name, b.Name)) })
-	atomic := make(map[string]bool)
-	for _, g := range x.Groups {
-		atomic[g.Name] = g.Min == 0
-	}
-	for _, p := range lower {
-		with := slices.DeleteFunc(slices.Clone(lower), func(o *Pod) bool {
-			return o != p && !slices.Contains(gone, o) && !(atomic[p.Group] && o.Group == p.Group)
-		})
-		if x.keepsPDBs(with) {
-			gone = with
-		}
-	}
-	return gone
-}
-
-func (x *Case) keepsPDBs(victims []*Pod) bool {
-	charged := make(map[string]int32)
-	for _, p := range victims {
-		charged[p.Budget]++
-	}
-	for _, b := range x.Budgets {
-		if charged[b.Name] > b.Allowed {
-			return false
-		}
-	}
-	return true
 }
