@@ -9,24 +9,32 @@ import (
 // ClaimsOnlyWeakly reports whether the preemptor has a claim against a queue only because its lower teammates are left out.
 // It serves the recorded gangs, whose leaves all name the same resources, and whose parents state no guarantee.
 func (x *Case) ClaimsOnlyWeakly(against string) bool {
-	home := x.Preemptor.Queue
-	if len(x.Queues) == 0 || against == home {
+	if len(x.Queues) == 0 {
 		return false
 	}
-	sides := [][]*preemption.Queue{x.queuesThat(func(q *preemption.Queue) bool { return q.Name == home })}
-	parent := sides[0][0].Parent
-	family := x.queuesThat(func(q *preemption.Queue) bool { return q.Parent == parent })
-	if parent != "" && !slices.ContainsFunc(family, func(q *preemption.Queue) bool { return q.Name == against }) {
-		sides = append(sides, family)
-	}
+	theirs := x.path(against)
+	side := slices.DeleteFunc(x.path(x.Preemptor.Queue), func(queue string) bool { return slices.Contains(theirs, queue) })
 	claimsWithout := func(gone []*Pod) bool {
-		return slices.ContainsFunc(sides, func(queues []*preemption.Queue) bool { return x.fits(queues, gone) })
+		return slices.ContainsFunc(side, func(queue string) bool { return x.fits(x.leavesUnder(queue), gone) })
 	}
 	return !claimsWithout(nil) && claimsWithout(x.lowerTeammates())
 }
 
-func (x *Case) queuesThat(match func(*preemption.Queue) bool) []*preemption.Queue {
-	return slices.DeleteFunc(slices.Clone(x.Queues), func(q *preemption.Queue) bool { return !match(q) })
+// path lists a queue and its ancestors.
+func (x *Case) path(queue string) []string {
+	for _, q := range x.Queues {
+		if q.Name == queue {
+			return append([]string{queue}, x.path(q.Parent)...)
+		}
+	}
+	return nil
+}
+
+// leavesUnder returns the queue itself if it is a leaf.
+func (x *Case) leavesUnder(queue string) []*preemption.Queue {
+	return slices.DeleteFunc(slices.Clone(x.Queues), func(q *preemption.Queue) bool {
+		return q.Guarantee == nil || !slices.Contains(x.path(q.Name), queue)
+	})
 }
 
 // fits reports whether the members stay within the joint guarantee of some leaves.
