@@ -50,9 +50,3 @@ const CriticalPriority = 2_000_000_000
 func MayDelay(priority int32, needsOwnNode bool) bool {
 	return priority < CriticalPriority && !needsOwnNode
 }
-
-// AfterLimit returns the WaitFor of a pod that has waited long enough. It spares nobody any more. But a pod without victims
-// still waits, or it would lose its nomination, and only younger pods would get the room that comes free.
-func AfterLimit[Pod comparable](waitFor func(terminating Pod, victims []Pod) bool) func(Pod, []Pod) bool {
-	return func(p Pod, victims []Pod) bool { return len(victims) == 0 && waitFor(p, victims) }
-}
