@@ -8,7 +8,6 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 
 	"example.com/preemption"
-	"example.com/preemption/kube/stable"
 	"example.com/preemption/kube/stable/client"
 )
 
@@ -23,7 +22,7 @@ func Example_pass() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	evaluator := preemption.Evaluator{Filters: stable.Filters(), Budgets: preemption.BudgetsRespected}
+	evaluator := preemption.Evaluator{Budgets: preemption.BudgetsRespected}
 
 	for _, pod := range tracker.Pending("default-scheduler") {
 		tracker.Do(func(c *preemption.Cluster) {

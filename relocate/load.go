@@ -19,7 +19,7 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	}
 	state := c.State()
 	d := &draft{
-		ctx: ctx, mover: *m, filters: m.filters(), cluster: c.Clone(),
+		ctx: ctx, mover: *m, filters: m.filters(c, g), cluster: c.Clone(),
 		resources: resourcesOf(c.Nodes()), groups: groupsOf(state), budgets: budgetsOf(state),
 		watches: make(selectorIndex[*watch]), limits: limitsOf(c), constrained: make(map[string]int),
 	}
@@ -65,7 +65,7 @@ func (d *draft) addBound(bound *preemption.Pod, s *site, isStuck bool) {
 	switch {
 	case bound.Termination == preemption.NotTerminating:
 		p := d.addResident(bound, s)
-		p.movable = accepted && p.Priority < criticalPriority && !bound.Pinned() && d.limits.allowRestart(bound)
+		p.movable = accepted && p.Priority < criticalPriority && !bound.Pinned() && d.limits.allowRestart(bound) && d.canJudge(bound)
 		d.enter(p)
 		d.addRunning(p)
 	case accepted:

@@ -7,14 +7,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/unpublished"
 )
 
-// Filters returns the filters for converted pods: [preemption.DefaultFilters], and one that refuses a pod with
-// [Unjudged] fields on every node. Nobody is then evicted on a node that cannot mount the pod's volume, for example.
-// If you have filters of your own for those fields, add them to DefaultFilters instead.
+// Filters returns [preemption.DefaultFilters], and one that refuses a pod with [Unjudged] fields on every node, as nil filters
+// do. Add your own filters to this list. If they judge those fields, add them to DefaultFilters instead.
 //
 // A node's declared features need k8s.io 0.37, so only the Filters of package kube check those.
-func Filters() []preemption.Filter { return append(preemption.DefaultFilters(), unjudgedFilter) }
+func Filters() []preemption.Filter { return unpublished.Of(new(preemption.Cluster)).RefusingUnjudged() }
 
 // Unjudged lists the fields of a pod that restrict its placement in ways that [preemption.DefaultFilters] overlook.
 // It leaves out the fields that need a feature which a node has to declare.
@@ -35,19 +35,9 @@ func Unjudged(p *v1.Pod) []string {
 
 const schedulingGates = "spec.schedulingGates"
 
-var unjudgedFilter = preemption.NodeFilterBy("Unjudged", whyUnjudged, func(reason string, _ *preemption.Node) preemption.Status {
-	if reason == "" {
-		return preemption.Status{}
-	}
-	return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{reason}}
-})
-
 // whyUnjudged returns "" for a pod that the built-in filters can judge.
-func whyUnjudged(p *preemption.Pod) string {
-	var fields []string
-	if object := PodOf(p); object != nil {
-		fields = Unjudged(object)
-	}
+func whyUnjudged(p *v1.Pod) string {
+	fields := Unjudged(p)
 	switch {
 	case len(fields) == 0:
 		return ""
