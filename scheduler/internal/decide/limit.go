@@ -10,12 +10,11 @@ import (
 	"example.com/preemption/scheduler/internal/statustext"
 )
 
-// A pod can lose each room that it waits for, as long as higher pods keep coming. So all its waits for terminating pods
-// share one limit, which begins with the first. After that the pod waits only if it has nobody to evict or overtake.
+// The [waiting.Limit] of a pod begins with its first wait for terminating pods, and is kept in its status.
 
 // limitFromNow returns the limit of a pod that begins to wait. It has whole seconds, as the pod's status does.
 func (a *attempt) limitFromNow() time.Time {
-	return a.guard.now.Add(a.policy.WaitForTerminating + waiting.CleanUp).Truncate(time.Second)
+	return waiting.Limit(a.guard.now, a.policy.WaitForTerminating).Truncate(time.Second)
 }
 
 // readLimit takes over the limit that an earlier leader has written into the pod's status, unless a wrong clock or a
@@ -42,6 +41,5 @@ func (a *attempt) startLimit() time.Time {
 
 // withinLimit reports whether the pod may still wait to spare other pods.
 func (a *attempt) withinLimit() bool {
-	limit := a.turn.preemptor.endOfWaits
-	return a.policy.WaitForTerminating > 0 && (limit.IsZero() || a.guard.now.Before(limit))
+	return a.policy.WaitForTerminating > 0 && !waiting.IsOver(a.turn.preemptor.endOfWaits, a.guard.now)
 }

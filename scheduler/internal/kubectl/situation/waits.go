@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/statustext"
-	"example.com/preemption/scheduler/internal/waitlimit"
 )
 
 // EndOfWaits returns the limit that the plugin has written into a pod's status. It is zero if there is none, or if the
@@ -23,7 +23,7 @@ func (s *Situation) EndOfWaits(p *preemption.Pod) time.Time {
 
 // waitFor is the plugin's rule. It counts on no pod beside a stuck victim, because the node may be at fault.
 func (s *Situation) waitFor(preemptor *preemption.Pod, now time.Time) func(*preemption.Pod, []*preemption.Pod) bool {
-	ending := waitlimit.WaitFor(now, s.Config.policy.WaitForTerminating, s.EndOfWaits(preemptor))
+	ending := waiting.Limited(preemption.EndingWithin(now, s.Config.policy.WaitForTerminating), s.EndOfWaits(preemptor), now)
 	stuckVictim := func(p *preemption.Pod) bool {
 		return p.Termination == preemption.TerminatingByPreemption && s.longPastGrace(p)
 	}
