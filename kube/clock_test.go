@@ -7,6 +7,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
@@ -82,15 +83,19 @@ func TestOldStampsFromTheFutureDoNotCountAgain(t *testing.T) {
 	})
 }
 
-// Nothing shows that the other API server is ahead until the first victim terminates.
-func TestAClockThatJumpsCostsOneNode(t *testing.T) {
+// Nothing in a snapshot shows that the other API server is ahead until the first victim terminates.
+func TestAClockThatJumpsCostsOnlySnapshotsANode(t *testing.T) {
 	for _, jump := range []time.Duration{5 * time.Minute, 6 * time.Hour} {
 		inLab(t, jump.String(), func(l *lab) {
 			l.webs(10)
 			l.arrive(1, labStep)
 			l.othersServer = jump
 			l.play(2 * time.Minute)
-			l.want("web-09", "web-08")
+			if l.tracker != nil {
+				l.want("web-09")
+			} else {
+				l.want("web-09", "web-08")
+			}
 		})
 	}
 }
@@ -115,6 +120,41 @@ func TestAnOldVictimDoesNotSetTheTime(t *testing.T) {
 	})
 }
 
+// The scheduler restarts while its victim terminates, and its own clock is five minutes ahead.
+func TestARestartWithAClockThatIsAheadCostsOnlyATrackerANode(t *testing.T) {
+	inLab(t, "five minutes", func(l *lab) {
+		l.schedulersServer, l.othersServer = -5*time.Minute, -5*time.Minute
+		l.webs(10)
+		l.arrive(1, labStep)
+		want := []string{"web-09"}
+		if l.tracker != nil {
+			l.restartTracker()
+			want = append(want, "web-08")
+		}
+		l.play(time.Minute)
+		l.want(want...)
+	})
+}
+
+// A victim hangs. An update a minute later does not move its date.
+func TestATrackerCountsAGracePeriodOnce(t *testing.T) {
+	inLab(t, "six hours ahead", func(l *lab) {
+		if l.tracker == nil {
+			return
+		}
+		l.schedulersServer, l.hangs["web-00"] = 6*time.Hour, true
+		l.webs(1)
+		deleted := time.Now()
+		l.arrive(1, time.Minute)
+		l.change("web-00", func(p *v1.Pod) { p.Labels["step"] = "2" })
+		l.withCluster(func(c *preemption.Cluster) {
+			if got, want := c.Pod("default", "web-00").TerminatesAt, deleted.Add(labGrace); !got.Equal(want) {
+				l.t.Errorf("the victim is due at %v, want %v", got, want)
+			}
+		})
+	})
+}
+
 func TestATrackersTimeRunsWithoutEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, err := kube.NewTracker(preemption.Release137)
@@ -130,11 +170,11 @@ func TestATrackersTimeRunsWithoutEvents(t *testing.T) {
 				}
 			})
 		}
-		wantAfterAnHour(time.Time{})
+		wantAfterAnHour(time.Now().Add(time.Hour))
 		n := nodeWith("n")
 		n.CreationTimestamp.Time = time.Date(1990, 1, 1, 12, 0, 0, 0, time.UTC)
 		tracker.OnAdd(n, true)
-		wantAfterAnHour(n.CreationTimestamp.Add(time.Hour))
+		wantAfterAnHour(time.Now().Add(time.Hour))
 	})
 }
 
@@ -166,5 +206,26 @@ func TestScheduleWithAClockThatIsAheadClearsAtMostTwoNodes(t *testing.T) {
 		if len(l.evicted) == 0 || len(l.evicted) > 2 {
 			l.t.Errorf("the victims are %v", l.evicted)
 		}
+	})
+}
+
+// The urgent pod needs a whole node, and an old pod has just been deleted from one. The patience is by this machine's clock.
+func TestATrackersPodWaitsWhateverTheClocks(t *testing.T) {
+	withWrongClocks(t, func(l *lab) {
+		if l.tracker == nil {
+			return // nothing tells a snapshot when this machine saw the deletion
+		}
+		l.change("web-00", func(p *v1.Pod) {
+			p.DeletionTimestamp, p.DeletionGracePeriodSeconds = new(metav1.NewTime(time.Now().Add(l.othersServer+labGrace))), new(int64(30))
+		})
+		l.arrive(1, 0)
+		l.withCluster(func(c *preemption.Cluster) {
+			e := preemption.Evaluator{WaitFor: preemption.EndingWithin(time.Now(), time.Minute)}
+			r, err := e.Preempt(l.t.Context(), c, c.Pod("default", l.objects.Pods[len(l.objects.Pods)-1].Name))
+			l.check(err)
+			if len(r.Delete) > 0 || len(r.Waiting) != 1 {
+				l.t.Errorf("the pod evicts %v and waits for %v, want only a wait for web-00", r.Delete, r.Waiting)
+			}
+		})
 	})
 }

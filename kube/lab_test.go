@@ -98,6 +98,19 @@ func (l *lab) imitateKubeScheduler() {
 	}
 }
 
+// restartTracker replaces the tracker by one that lists the nodes and pods.
+func (l *lab) restartTracker() {
+	var err error
+	l.tracker, err = kube.NewTracker(preemption.Release137)
+	l.check(err)
+	for _, n := range l.objects.Nodes {
+		l.tracker.OnAdd(n, true)
+	}
+	for _, p := range l.objects.Pods {
+		l.tracker.OnAdd(p, true)
+	}
+}
+
 func (l *lab) announce(o metav1.Object) {
 	l.version++
 	o.SetResourceVersion(fmt.Sprint(l.version))

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -27,10 +28,10 @@ import (
 // The cluster is always what [Objects.State] makes of the objects as they are by
 // then, in the order in which they came, but for what [preemption.Cluster.Commit],
 // Nominate and [Tracker.Assume] have said of them since, for faulty bound pods, which it keeps, and
-// for its PDBs and its time. An object that is told of again unchanged, as informers do when they resync, changes nothing.
+// for its PDBs and its times. An object that is told of again unchanged, as informers do when they resync, changes nothing.
 //
-// Each [Tracker.Do] tells the cluster the API server's time: its latest stamp on a node or pod, plus the time that has
-// passed since that came. Each new victim sets the time to its own deletion, even if that is earlier.
+// Each [Tracker.Do] tells the cluster this machine's time. The API server's clock may differ, so a pod's grace period
+// counts from when the tracker saw it begin, and a pod whose creation lies in the future has Arrived when it was first seen.
 //
 // A PDB's status lags behind evictions, so the PDBs in [Tracker.Do] say what they really allow. That is the
 // smaller of the status and the margin of ready pods that are not being evicted. A victim is being evicted
@@ -52,10 +53,10 @@ type Tracker struct {
 	arrived int
 	bound   map[string]map[key]bool // pods by the node they are bound to, which may not be there; "": pending
 	assumed map[key]assumption
+	deleted map[key]time.Time // see noteDeletion
 	changed chan struct{}
 	kinds   map[reflect.Type]func(key) error // each syncs an object of its kind
 
-	clock     trackedClock
 	converter Converter
 	queueOf   func(*v1.Pod) string
 	hook      PodHook
@@ -84,7 +85,7 @@ func NewTracker(release preemption.Release) (*Tracker, error) {
 	t := &Tracker{
 		cluster: cluster, converter: Converter{Release: release}, changed: make(chan struct{}, 1),
 		objects: map[key]metav1.Object{}, order: map[key]int{}, bound: map[string]map[key]bool{},
-		wrong: map[key]error{}, assumed: map[key]assumption{}, groups: newPodGroups(),
+		wrong: map[key]error{}, assumed: map[key]assumption{}, deleted: map[key]time.Time{}, groups: newPodGroups(),
 	}
 	t.budgets = newKeptBudgets(t)
 	t.kinds = map[reflect.Type]func(key) error{
@@ -119,7 +120,7 @@ func (t *Tracker) Do(f func(*preemption.Cluster)) {
 	defer t.mu.Unlock()
 	t.retry()
 	t.correctBudgets()
-	t.cluster.SetNow(t.clock.read())
+	t.cluster.SetNow(time.Now())
 	f(t.cluster)
 }
 
@@ -159,6 +160,7 @@ func (t *Tracker) OnDelete(object any) {
 	t.bind(k, nil)
 	delete(t.objects, k)
 	delete(t.order, k)
+	delete(t.deleted, k)
 	delete(t.wrong, k)
 	t.follow(o, k)
 }
@@ -178,7 +180,7 @@ func (t *Tracker) set(object any) {
 		t.arrived++
 		t.order[k] = t.arrived
 	}
-	t.clock.follow(old, o)
+	t.noteDeletion(k, old, o)
 	t.bind(k, o)
 	t.objects[k] = o
 	t.follow(o, k)

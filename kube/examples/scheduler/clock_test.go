@@ -40,7 +40,6 @@ func TestAVictimIsStuckByTheSchedulersClock(t *testing.T) {
 				victims string
 			}{{0, "[]"}, {30*time.Second + overdue, "[]"}, {time.Second, "[default/second]"}} {
 				time.Sleep(step.after)
-				s.tracker.Do(s.seen.forgetGone)
 				if got := fmt.Sprint(s.planFor(t, "urgent").victims); got != step.victims {
 					t.Errorf("labels %v: victims %s after %v more, want %s", urgent.Labels, got, step.after, step.victims)
 				}

@@ -21,7 +21,7 @@ const (
 	unlabelled = "(unlabelled)"
 )
 
-// readGang is part of the tracker's hook. A running gang is evicted whole or not at all. The tracker gives it
+// readGang is the tracker's hook. A running gang is evicted whole or not at all. The tracker gives it
 // its members' highest priority, at which its nominations hold, also after a restart.
 func readGang(object *v1.Pod, pod *preemption.Pod) (*preemption.PodGroup, error) {
 	name := object.Labels[gangLabel]
