@@ -89,7 +89,10 @@ func (m *refusals) termsOf(a *applicant, e *Evaluator) (terms, bool) {
 
 // standsApart reports whether an applicant has room or victims of its own, or a group that has a say in its decision.
 func (c *Cluster) standsApart(a *applicant) bool {
-	if g := a.group; g != nil && (g.Parent != "" || len(c.inGroup[objectKey{g.Namespace, g.Name}]) > 0) {
+	if g := a.group; g != nil && (g.Parent != "" && !a.isGang() || len(c.inGroup[objectKey{g.Namespace, g.Name}]) > 0) {
+		return true
+	}
+	if a.unit.kind == KindCompositePodGroup && (!c.follows(ownGroupIsSpared) || c.ownGroups(a.pods...) != nil) {
 		return true
 	}
 	return len(c.victimsByDecision(a.pods)) > 0 || slices.ContainsFunc(a.pods, func(p *Pod) bool {

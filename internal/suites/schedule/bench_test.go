@@ -99,10 +99,17 @@ var cycleRows = []struct {
 		f.batch(2, 0, unequal)
 		f.PodGroups = append(f.PodGroups, &preemption.PodGroup{Name: "elastic", DisruptionMode: preemption.DisruptAll, MinCount: 1})
 	}},
-	{"refused composite gangs", func(f *fleet) { f.batch(32, 0, placed); f.batch(2, 0, inGangsOfEight(preemption.PodGroup{Parent: "own"})) }},
+	{"refused composite gangs", func(f *fleet) {
+		f.batch(32, 0, placed)
+		f.batch(2, 0, inGangsOfEight(preemption.PodGroup{Parent: "own"}))
+	}},
 	{"rollout", func(f *fleet) { f.batch(30, 5, placed); f.batch(2, 5, placed, stoppingTogether); f.batch(2, 5) }},
 	{"rollout in turn", func(f *fleet) { f.batch(30, 5, placed); f.batch(2, 5, placed, stoppingInTurn); f.batch(2, 5) }},
-	{"rollout with a spread", func(f *fleet) { f.batch(30, 5, placed); f.batch(2, 5, placed, stoppingInTurn); f.batch(2, 5, overZones) }},
+	{"rollout with a spread", func(f *fleet) {
+		f.batch(30, 5, placed)
+		f.batch(2, 5, placed, stoppingInTurn)
+		f.batch(2, 5, overZones)
+	}},
 	{"a tenth of a rollout above lower pods", func(f *fleet) {
 		f.batch(30, 0, placed, underPDBs)
 		f.batch(2, 5, placed, stoppingInTurn)

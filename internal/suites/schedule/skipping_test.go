@@ -42,6 +42,14 @@ func (p pair) beside(name string, priority int32) {
 	p.add(old)
 }
 
+func (p pair) inCompositeGangs() {
+	p.inGangs(preemption.PodGroup{})
+	for _, name := range []string{"a", "b"} {
+		p.must(p.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "of-" + name, DisruptionMode: preemption.DisruptAll}))
+		p.must(p.SetPodGroup(&preemption.PodGroup{Name: name, Parent: "of-" + name, DisruptionMode: preemption.DisruptAll}))
+	}
+}
+
 func selecting(key string) *preemption.Selector {
 	return &preemption.Selector{MatchExpressions: []preemption.Requirement{{Key: key, Operator: preemption.SelectorExists}}}
 }
@@ -139,9 +147,12 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			p.inGangs(preemption.PodGroup{})
 			p.must(p.SetPodGroup(&preemption.PodGroup{Name: "b", DisruptionMode: preemption.DisruptAll, MinCount: 1}))
 		},
-		"its gang has a parent": func(p pair) {
-			p.must(p.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "parent"}))
-			p.inGangs(preemption.PodGroup{Parent: "parent"})
+		"its composite gang has a running pod": func(p pair) {
+			p.inCompositeGangs()
+			p.must(p.SetPodGroup(&preemption.PodGroup{Name: "running", Parent: "of-b"}))
+			running := pod("running", 5, "n0")
+			running.Group, running.Requests = "running", nil
+			p.add(running)
 		},
 		"its gang has a higher member": func(p pair) {
 			p.inGangs(preemption.PodGroup{})
@@ -177,6 +188,7 @@ func TestAPodThatCannotFareBetterCostsNoSearch(t *testing.T) {
 		"it is equal among tenants":                pair.amongTenants,
 		"it is larger among tenants":               func(p pair) { p.amongTenants(); p.b.Requests[gpu]++ },
 		"it is an equal elastic gang":              func(p pair) { p.inGangs(preemption.PodGroup{MinCount: 1}) },
+		"it is an equal composite gang":            pair.inCompositeGangs,
 		"it is an equal gang":                      func(p pair) { p.inGangs(preemption.PodGroup{}) },
 		"it is younger, and no pod is terminating": func(p pair) { p.a.Arrived = noon.Add(-time.Hour) },
 		"only a higher pod is terminating":         func(p pair) { p.beside("old", 8); p.b.Priority-- },
