@@ -2,8 +2,11 @@ package preemption
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"slices"
+
+	"example.com/preemption/internal/columnar"
 )
 
 // This file finds the terminating pods of a cluster, node by node, and the room that they will leave.
@@ -141,4 +144,38 @@ func (c *Cluster) freedOnLeavingNodes(resource string) []int64 {
 		}
 		return sums
 	})
+}
+
+// A roomTest rules out nodes by the engine's sums. It passes every node on which a pod may have room without an eviction.
+type roomTest struct {
+	table *columnar.Table
+	query *columnar.Query
+	freed [][]int64 // by demand, and nil for the seats; see freedOnLeavingNodes
+}
+
+func (c *Cluster) newRoomTest(q *columnar.Query) *roomTest {
+	t := &roomTest{c.engine.table, q, make([][]int64, len(q.Demands))}
+	for j, d := range q.Demands {
+		if d.Dim != columnar.Seat {
+			t.freed[j] = c.freedOnLeavingNodes(c.engine.names[d.Dim])
+		}
+	}
+	return t
+}
+
+func (t *roomTest) nodesWithRoomNow() iter.Seq[int] {
+	if len(t.query.Demands) == 0 {
+		return slices.Values(upTo(t.table.Nodes()))
+	}
+	return func(yield func(int) bool) { t.table.Fits(t.query, new(columnar.Scratch), yield) }
+}
+
+// mayComeOn reports whether the i-th of the leavingNodes has room once all its terminating pods are gone.
+func (t *roomTest) mayComeOn(i, node int) bool {
+	for j, d := range t.query.Demands {
+		if t.freed[j] != nil && t.table.Free(node, d.Dim)+t.freed[j][i]-t.table.HeldAgainst(t.query, node, d.Dim) < d.Amount {
+			return false
+		}
+	}
+	return true
 }

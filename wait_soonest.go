@@ -29,7 +29,7 @@ func (r waitRank) compare(o waitRank) int {
 func (w *podWaiter) nodesBySoonest(forPredecessor bool) iter.Seq2[*Node, int64] {
 	return func(yield func(*Node, int64) bool) {
 		c, filters, demands := w.cluster, sortFilters(w.query.filters()), w.countedDemands(w.pod)
-		unselected, room := c.unselectedBy(w.pod, &filters), w.newRoomTest(demands)
+		unselected, room := c.unselectedBy(w.pod, &filters), c.newRoomTest(w.roomQuery(demands))
 		var ranked waitHeap
 		yieldUpTo := func(limit waitRank) bool {
 			for len(ranked) > 0 && ranked[0].compare(limit) < 0 {
@@ -93,43 +93,18 @@ func (w *podWaiter) mayHavePredecessor(n leavingNode) bool {
 	})
 }
 
-// A roomTest rules out nodes by the engine's sums. It passes every node on which a pod may have room.
-type roomTest struct {
-	table *columnar.Table
-	query columnar.Query
-	freed [][]int64 // by demand; see freedOnLeavingNodes
-}
-
-func (w *podWaiter) newRoomTest(demands []demand) *roomTest {
-	c := w.cluster
-	t := &roomTest{table: c.engine.table, query: columnar.Query{Priority: w.pod.Priority}}
+// roomQuery asks the table about the resources that it has columns for.
+func (w *podWaiter) roomQuery(demands []demand) *columnar.Query {
+	c, q := w.cluster, &columnar.Query{Priority: w.pod.Priority}
 	if c.mayBeNominee(w.pod) {
-		t.query.Self = func(id int32) bool { return samePod(c.pods.at(id).pod, w.pod) }
+		q.Self = func(id int32) bool { return samePod(c.pods.at(id).pod, w.pod) }
 	}
 	for _, d := range demands {
 		if dim := c.engine.dimension(d.name); dim > 0 {
-			t.query.Demands = append(t.query.Demands, columnar.Demand{Dim: dim, Amount: d.amount})
-			t.freed = append(t.freed, c.freedOnLeavingNodes(d.name))
+			q.Demands = append(q.Demands, columnar.Demand{Dim: dim, Amount: d.amount})
 		}
 	}
-	return t
-}
-
-func (t *roomTest) nodesWithRoomNow() iter.Seq[int] {
-	if len(t.query.Demands) == 0 {
-		return slices.Values(upTo(t.table.Nodes()))
-	}
-	return func(yield func(int) bool) { t.table.Fits(&t.query, new(columnar.Scratch), yield) }
-}
-
-// mayComeOn reports whether the i-th of the leavingNodes has room once all its terminating pods are gone.
-func (t *roomTest) mayComeOn(i, node int) bool {
-	for j, d := range t.query.Demands {
-		if t.table.Free(node, d.Dim)+t.freed[j][i]-t.table.HeldAgainst(&t.query, node, d.Dim) < d.Amount {
-			return false
-		}
-	}
-	return true
+	return q
 }
 
 // A waitHeap has the best rank first.
