@@ -183,7 +183,17 @@ type countedNominee struct {
 	node int
 }
 
+// A listingView has its counted nominees at hand. It reports false to a wrapper, which may show other nodes.
+type listingView interface {
+	listNominees(View) (countedNominees, bool)
+}
+
 func nomineesOf(view View) (counted countedNominees) {
+	if v, ok := view.(listingView); ok {
+		if listed, isKnown := v.listNominees(view); isKnown {
+			return listed
+		}
+	}
 	v, ok := view.(waiting.NomineeView[*Pod])
 	if !ok {
 		return nil

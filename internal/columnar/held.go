@@ -1,6 +1,7 @@
 package columnar
 
 import (
+	"iter"
 	"math"
 	"slices"
 )
@@ -116,6 +117,19 @@ func (x *search) besideHeld(p *plane, node int, violations int64) bool {
 		}
 	}
 	return true
+}
+
+// AllHeld yields the node and the reference of each held pod.
+func (t *Table) AllHeld() iter.Seq2[int, int32] {
+	return func(yield func(int, int32) bool) {
+		for node, pods := range t.held.pods {
+			for i := range pods {
+				if !yield(node, pods[i].Ref) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // HoldsAny reports whether a pod is held on a node.
