@@ -119,3 +119,55 @@ func TestReplicasThatWaitAreSpread(t *testing.T) {
 		t.Errorf("the replicas are on %v, want three nodes", s.nodesOf(web...))
 	}
 }
+
+// One replica is on the only node without GPUs, and the other one will not serve for long.
+func TestAReplicaThatIsDrainedOrSickKeepsNoServiceApart(t *testing.T) {
+	for _, isDrained := range []bool{true, false} {
+		s, like := mixedPlatform(t, 1), ofService("web", withCores(1, sized(0, "web", 0, "")))
+		old := s.job(like, 2)
+		s.play(time.Minute)
+		if isDrained {
+			s.must(s.UpdateNode(&preemption.Node{Name: "gpu0", Allocatable: s.Node("gpu0").Allocatable, Unschedulable: true}))
+		} else {
+			s.change(old[1].Name, func(p *preemption.Pod) { p.NotReady = true })
+		}
+		like.Name = "new"
+		added := s.job(like, 1)
+		if s.play(time.Minute); !slices.Equal(s.nodesOf(added...), []string{"gpu1"}) {
+			t.Errorf("the new replica is on %v, want gpu1", s.nodesOf(added...))
+		}
+	}
+}
+
+func TestAvoidingGPUsPutsNoServiceOfALargerGangOnOneNode(t *testing.T) {
+	s := mixedPlatform(t, 1)
+	s.job(inGroup("app", sized(1, "a-model", 0, "")), 1)
+	web := s.job(inGroup("app", ofService("web", withCores(1, sized(0, "web", 0, "")))), 2)
+	if s.play(time.Minute); len(s.nodesOf(web...)) != 2 {
+		t.Errorf("the replicas are on %v, want two nodes", s.nodesOf(web...))
+	}
+}
+
+func TestPackingGPUsIgnoresAFurtherDevice(t *testing.T) {
+	s := newPlatform(t, 1)
+	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Pack = gpu }
+	s.addNode("half-used", "", preemption.Resources{gpu: 8, "rdma": 1})
+	s.add(sized(4, "old", 0, "half-used"))
+	small := s.job(sized(1, "small", 0, ""), 1)
+	if s.play(time.Minute); !slices.Equal(s.nodesOf(small...), []string{"half-used"}) {
+		t.Errorf("it runs on %v, and leaves no node empty", s.nodesOf(small...))
+	}
+}
+
+// The zone plain has more nodes without GPUs, but they are full.
+func TestAGangTakesTheZoneWhoseNodesWithoutGPUsHaveRoom(t *testing.T) {
+	s := mixedPlatform(t, 2)
+	s.addNode("spare-gpu", "plain", preemption.Resources{gpu: 8, preemption.CPU: 32, "fuse": 1})
+	s.addNode("spare", "gpu", preemption.Resources{preemption.CPU: 16, "fuse": 1})
+	s.add(withCores(16, sized(0, "a", 9, "plain0")), withCores(16, sized(0, "b", 9, "plain1")))
+	etl := s.job(inGroup("etl", withCores(4, sized(0, "etl", 0, ""))), 2)
+	s.must(s.SetPodGroup(&preemption.PodGroup{Name: "etl", DisruptionMode: preemption.DisruptAll, Within: "zone"}))
+	if s.play(time.Minute); !slices.Equal(s.nodesOf(etl...), []string{"spare"}) {
+		t.Errorf("it runs on %v, want spare", s.nodesOf(etl...))
+	}
+}
