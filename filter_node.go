@@ -192,7 +192,7 @@ func (fitsEverywhere) Fits() (Status, error)       { return Status{}, nil }
 // nodes before it runs any filter. [All] and the [Evaluator] report them in the same way, wherever
 // this filter stands in the list.
 func NodeSelector() Filter {
-	f := nodeRule(nodeAffinityName, "node(s) didn't match Pod's node affinity/selector", unselected)
+	f := nodeRule(nodeAffinityName, reasonUnselected, unselected)
 	f.preFilter = namedNodes
 	return f
 }

@@ -15,17 +15,27 @@ import (
 // explain says why an applicant is refused. The note is what its search has found out, and may be empty.
 func (s *scheduling) explain(a *applicant, e *Evaluator, note string) string {
 	g := a.asGang(s.cluster)
-	if why := s.sizes.whyTooLarge(g, e.Filters); why != "" {
-		return why
+	if i := slices.IndexFunc(a.pods, func(p *Pod) bool { return p.Unjudged != "" }); i >= 0 && s.cluster.lacksFilters(e.Filters, a.pods) {
+		return a.pods[i].Unjudged
+	}
+	if includeTheBuiltIn(e.Filters) {
+		if why := s.sizes.whyTooLarge(g); why != "" {
+			return why
+		}
 	}
 	why := s.whyOverQuota(g)
 	if why == "" {
 		why = "it has to wait for pods that it may not evict"
-		if slices.ContainsFunc(a.pods, func(p *Pod) bool { return len(p.constraints().PodAffinity) > 0 }) {
-			why += ", or for those that its pod affinity needs"
+		if e.Filters != nil || slices.ContainsFunc(a.pods, needsOtherPods) {
+			why += ", unless a filter or its own constraints keep it out"
 		}
 	}
 	return strings.TrimSuffix(why+"; "+note, "; ")
+}
+
+// needsOtherPods reports whether a pod may fit on no empty node, only because of where other pods run.
+func needsOtherPods(p *Pod) bool {
+	return len(p.constraints().PodAffinity)+len(p.constraints().TopologySpread) > 0
 }
 
 // noteOf returns what a search adds to a refusal. Its whole reason can name a member, so that is only for a refusal that no
@@ -54,19 +64,27 @@ func (s *scheduling) whyOverQuota(g *Gang) string {
 		return fmt.Sprintf("%s %s %s %s and uses %s, and it requests %s", queueName(use.Name(q)), verb, formatAmount(name, allowed), name,
 			formatAmount(name, use.Use(q, r)), formatAmount(name, wanted[r]))
 	}
+	isOver := func(q, r int, limit int64) bool { // also without the lower teammates, whom it could mostly evict
+		if saturated(use.Use(q, r), wanted[r]) <= limit {
+			return false
+		}
+		lower := c.queues.byPriority[leaf].Ladder(len(wanted)).Below(g.Priority)
+		return lower == nil || !g.mayPreempt() || saturated(saturated(use.OverWithoutPart(lower, q, r), use.Guarantee(q, r)), wanted[r]) > limit
+	}
 	for q := leaf; q != quota.None; q = use.Parent(q) {
 		for r, amount := range wanted {
-			if limit, isLimited := use.Limit(q, r); isLimited && amount > 0 && saturated(use.Use(q, r), amount) > limit {
+			if limit, isLimited := use.Limit(q, r); isLimited && amount > 0 && isOver(q, r, limit) {
 				return "its team's limit is in the way: " + figures(q, r, "may use", limit)
 			}
 		}
 	}
-	if s.line.claims.footingOf(g) != reclaim.NoClaim {
-		return ""
-	}
-	for r, amount := range wanted {
-		if use.Counted(leaf, wanted, r) && saturated(use.OverGuarantee(leaf, r), amount) > 0 {
-			return "its team's guarantee does not cover it, so it cannot reclaim room: " + figures(leaf, r, "is guaranteed", use.Guarantee(leaf, r))
+	hasClaim := s.line.claims.footingOf(g) != reclaim.NoClaim
+	for q := leaf; q != quota.None; q = use.Parent(q) {
+		for r, amount := range wanted {
+			isCapped := q != leaf && use.Guarantee(q, r) < use.Guarantee(leaf, r) // its claim ends inside that queue
+			if (!hasClaim || isCapped) && use.Counted(leaf, wanted, r) && saturated(use.OverGuarantee(q, r), amount) > 0 {
+				return "its team's guarantee does not cover it, so it cannot reclaim room: " + figures(q, r, "is guaranteed", use.Guarantee(q, r))
+			}
 		}
 	}
 	return ""

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"example.com/preemption/internal/columnar"
 )
 
 // Would a refused pod or gang fit if the nodes were empty? This file says no only where counting proves it. So a gang whose
@@ -19,19 +21,32 @@ type sizeCheck struct {
 }
 
 const (
-	mostPools      = 16
+	mostPools      = 64
 	notEvenIfEmpty = "it would not fit even on empty nodes: "
 )
 
+// includeTheBuiltIn reports whether some filters refuse at least what the check counts on.
+func includeTheBuiltIn(filters []Filter) bool {
+	if filters == nil {
+		return true
+	}
+	given := sortFilters(filters)
+	lacksRule := func(rule nodeFilter) bool {
+		return !slices.ContainsFunc(given.rules, func(r nodeFilter) bool { return r.builtin && r.name == rule.name })
+	}
+	lacksOther := func(f Filter) bool { return !slices.Contains(given.own, f) }
+	return given.resources && given.ports && !slices.ContainsFunc(sortedDefaults.rules, lacksRule) && !slices.ContainsFunc(sortedDefaults.own, lacksOther)
+}
+
 // whyTooLarge returns "" if the gang's minimum might fit.
-func (s *sizeCheck) whyTooLarge(g *Gang, filters []Filter) string {
+func (s *sizeCheck) whyTooLarge(g *Gang) string {
 	if updates := s.cluster.engine.nodeUpdates; s.nodeUpdates != updates {
 		s.nodeUpdates, s.pools = updates, nil
 	}
-	if p := g.Members[0]; len(g.Members) == 1 && g.Within == "" && s.poolFor(p, filters, false).isKnownToHold(p) || s.lackOf(g, filters, false) == "" {
+	if p := g.Members[0]; len(g.Members) == 1 && g.Within == "" && s.poolFor(p, false).isKnownToHold(p) || s.lackOf(g, false) == "" {
 		return ""
 	}
-	if lack := s.lackOf(g, filters, true); lack != "" {
+	if lack := s.lackOf(g, true); lack != "" {
 		return notEvenIfEmpty + lack
 	}
 	return "it needs nodes that are unschedulable"
@@ -45,7 +60,7 @@ type role struct {
 	pool    *nodePool
 }
 
-func (s *sizeCheck) lackOf(g *Gang, filters []Filter, usesCordoned bool) string {
+func (s *sizeCheck) lackOf(g *Gang, usesCordoned bool) string {
 	var roles []role
 	for at := 0; at < len(g.Members); {
 		first, end := g.Members[at], at+1
@@ -54,7 +69,7 @@ func (s *sizeCheck) lackOf(g *Gang, filters []Filter, usesCordoned bool) string 
 		}
 		needed := max(end-at-(len(g.Members)-g.minCount()), min(end, g.Required)-at)
 		if needed > 0 {
-			r := role{g.Members[at:end], needed, demandOf(first), s.poolFor(first, filters, usesCordoned)}
+			r := role{g.Members[at:end], needed, demandOf(first), s.poolFor(first, usesCordoned)}
 			if lack := r.pool.lackFor(r.demands); lack != "" {
 				return lack
 			}
@@ -86,7 +101,7 @@ func (s *sizeCheck) lackInEveryDomain(g *Gang, roles []role) string {
 		return "no node has the label " + g.Within
 	}
 	var sums []demand
-	if len(roles) > 1 && roles[0].pool.filters.resources && g.minCount() == len(g.Members) {
+	if len(roles) > 1 && g.minCount() == len(g.Members) {
 		all := make(Resources)
 		for _, r := range roles {
 			for _, d := range r.demands {
@@ -135,23 +150,20 @@ func (d demand) String() string { return formatAmount(d.name, d.amount) + " " + 
 // placesIn counts the members that an empty domain takes, until there are enough. The cause says what bounds that number.
 func (r role) placesIn(c *Cluster, d domain) (places int, cause string) {
 	apartBy, taken := r.keyThatKeepsApart(), make(map[string]bool)
-	for _, n := range d.nodes {
+	for i, n := range d.nodes {
 		if places >= r.needed {
 			break
 		}
-		if !r.pool.statusOf(n).Fits() {
+		if r.pool.unselected.Has(d.indices[i]) || !r.pool.statusOf(n).Fits() {
 			continue
 		}
-		here, bound := int64(r.needed), ""
-		if r.pool.filters.resources {
-			here, bound = min(here, c.podLimit(n)), "the limit of pods on a node"
-			for _, wanted := range r.demands {
-				if most := n.Allocatable[wanted.name] / wanted.amount; most < here {
-					here, bound = most, wanted.name
-				}
+		here, bound := min(int64(r.needed), c.podLimit(n)), "the limit of pods on a node"
+		for _, wanted := range r.demands {
+			if most := n.Allocatable[wanted.name] / wanted.amount; most < here {
+				here, bound = most, wanted.name
 			}
 		}
-		if here > 1 && r.pool.filters.ports && clashes(r.members[0].HostPorts, r.members[0].HostPorts) > 0 {
+		if here > 1 && clashes(r.members[0].HostPorts, r.members[0].HostPorts) > 0 {
 			here, bound = 1, "a host port"
 		}
 		if value, isLabelled := n.Labels[apartBy]; isLabelled && here > 0 {
@@ -172,7 +184,7 @@ func (r role) keyThatKeepsApart() string {
 	for _, term := range r.members[0].constraints().PodAntiAffinity {
 		isOutside := func(p *Pod) bool { return term.Selector == nil || !term.Selector.matches(p.Labels) }
 		inOwnNamespace := len(term.Namespaces) == 0 && term.NamespaceSelector == nil || slices.Contains(term.Namespaces, r.members[0].Namespace)
-		if inOwnNamespace && slices.Contains(r.pool.filters.own, InterPodAffinity()) && !slices.ContainsFunc(r.members, isOutside) {
+		if inOwnNamespace && !slices.ContainsFunc(r.members, isOutside) {
 			return term.TopologyKey
 		}
 	}
@@ -182,24 +194,22 @@ func (r role) keyThatKeepsApart() string {
 // A nodePool is the nodes that a pod's selector, tolerations and constraints allow. It reads them only as far as it has to.
 type nodePool struct {
 	pod          *Pod
-	filters      sortedFilters
+	unselected   columnar.NodeSet // some of the nodes that its selector rules out
 	usesCordoned bool
 
-	unread   []*Node
-	largest  []*Node // of those read, the ones that no other one covers
-	ruledOut rejections
+	unread    []*Node
+	largest   []*Node // of those read, the ones that no other one covers
+	ruledOut  rejections
+	uncounted int // unselected nodes that ruledOut still lacks
 }
 
-func (s *sizeCheck) poolFor(p *Pod, filters []Filter, usesCordoned bool) *nodePool {
-	if filters != nil { // these may read anything of the pod
-		return &nodePool{pod: p, filters: sortFilters(filters), usesCordoned: usesCordoned, unread: s.cluster.nodes}
-	}
+func (s *sizeCheck) poolFor(p *Pod, usesCordoned bool) *nodePool {
 	for _, known := range slices.Backward(s.pools) {
 		if known.usesCordoned == usesCordoned && sameNodeRules(known.pod, p) {
 			return known
 		}
 	}
-	pool := &nodePool{pod: p, filters: sortedDefaults, usesCordoned: usesCordoned, unread: s.cluster.nodes}
+	pool := &nodePool{pod: p, usesCordoned: usesCordoned, unread: s.cluster.nodes, unselected: s.cluster.unselectedBy(p, &sortedDefaults)}
 	s.pools = append(s.pools[max(len(s.pools)-mostPools+1, 0):], pool)
 	return pool
 }
@@ -209,16 +219,16 @@ func (x *nodePool) statusOf(n *Node) Status {
 		open := *n
 		open.Unschedulable, n = false, &open
 	}
-	for i := range x.filters.rules {
-		if rule := &x.filters.rules[i]; rule.kept == nil {
-			if status := rule.answer(x.pod, n); !status.Fits() {
-				status.Filter = rule.name
-				return status
-			}
+	for i := range sortedDefaults.rules {
+		if status := sortedDefaults.rules[i].answer(x.pod, n); !status.Fits() {
+			return status
 		}
 	}
+	if most, isLimited := n.Allocatable[PodCount]; isLimited && most == 0 {
+		return unschedulable("node(s) allow no pods")
+	}
 	for _, spread := range x.pod.constraints().TopologySpread {
-		if _, isLabelled := n.Labels[spread.TopologyKey]; !isLabelled && slices.Contains(x.filters.own, PodTopologySpread()) {
+		if _, isLabelled := n.Labels[spread.TopologyKey]; !isLabelled {
 			return spreadUnlabelled
 		}
 	}
@@ -233,7 +243,7 @@ func (x *nodePool) isKnownToHold(p *Pod) bool {
 // lackFor says why no node of the pool has enough for one pod, or returns "".
 func (x *nodePool) lackFor(demands []demand) string {
 	isEnough := func(n *Node) bool {
-		return !x.filters.resources || !slices.ContainsFunc(demands, func(d demand) bool { return d.amount > n.Allocatable[d.name] })
+		return !slices.ContainsFunc(demands, func(d demand) bool { return d.amount > n.Allocatable[d.name] })
 	}
 	if slices.ContainsFunc(x.largest, isEnough) {
 		return ""
@@ -243,6 +253,9 @@ func (x *nodePool) lackFor(demands []demand) string {
 		if x.unread = x.unread[1:]; x.read(n) && isEnough(n) {
 			return ""
 		}
+	}
+	for ; x.uncounted > 0; x.uncounted-- {
+		x.ruledOut.add(Status{Reasons: []string{reasonUnselected}})
 	}
 	if len(x.largest) == 0 {
 		return x.ruledOut.appendTo("")
@@ -260,7 +273,10 @@ func (x *nodePool) lackFor(demands []demand) string {
 
 // read reports whether a node is in the pool.
 func (x *nodePool) read(n *Node) bool {
-	x.ruledOut.nodes++
+	if x.ruledOut.nodes++; x.unselected.Has(x.ruledOut.nodes - 1) {
+		x.uncounted++
+		return false
+	}
 	if status := x.statusOf(n); !status.Fits() {
 		x.ruledOut.add(status)
 		return false

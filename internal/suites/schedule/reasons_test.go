@@ -48,6 +48,7 @@ func TestARefusalSaysWhy(t *testing.T) {
 	}{
 		{one(8, asItIs), mustWait},
 		{one(8, func(p *preemption.Pod) { p.PreemptionPolicy = preemption.PreemptNever }), mustWait + "; its policy is PreemptNever"},
+		{one(8, func(p *preemption.Pod) { p.Unjudged = "it has a volume" }), "it has a volume"},
 		{one(16, asItIs), tooLarge + "a pod requests 16 gpu, and the nodes that it may use have at most 8"},
 		{one(1, func(p *preemption.Pod) { p.Requests["tpu"] = 1 }), tooLarge + "a pod requests 1 tpu, and the nodes that it may use have at most 0"},
 		{one(1, func(p *preemption.Pod) { p.NodeSelector = map[string]string{"zone": "c"} }),
@@ -166,4 +167,28 @@ func TestARefusalIsRightAboutEmptyNodes(t *testing.T) {
 		w.busyCycles = 8
 		w.play(nil)
 	})
+}
+
+// The pod could evict its lower teammate for the quota, but the pods of lab leave it no whole node.
+func TestALimitThatIsNotInTheWayIsNotBlamed(t *testing.T) {
+	s := newPlatform(t, 2)
+	s.must(s.SetQueue(&preemption.Queue{Name: "ads", Guarantee: preemption.Resources{gpu: 8}, Limit: preemption.Resources{gpu: 8}}))
+	s.must(s.SetQueue(&preemption.Queue{Name: "lab", Guarantee: preemption.Resources{gpu: 8}}))
+	s.add(inQueue("lab", sized(1, "a", 0, "n0")), inQueue("lab", sized(1, "b", 0, "n1")), inQueue("ads", sized(4, "low", 0, "n0")))
+	s.add(inQueue("ads", sized(8, "new", 5, "")))
+	if s.play(time.Second); s.refusal["new"] != mustWait {
+		t.Errorf("got %q, want %q", s.refusal["new"], mustWait)
+	}
+}
+
+func TestARefusalNamesTheDepartmentThatCapsATeam(t *testing.T) {
+	s := newPlatform(t, 1)
+	s.must(s.SetQueue(&preemption.Queue{Name: "sales", Guarantee: preemption.Resources{gpu: 2}}))
+	s.must(s.SetQueue(&preemption.Queue{Name: "ads", Parent: "sales", Guarantee: preemption.Resources{gpu: 8}}))
+	s.must(s.SetQueue(&preemption.Queue{Name: "lab"}))
+	s.fill("lab")
+	s.add(inQueue("ads", sized(4, "new", 5, "")))
+	if s.play(time.Second); !strings.HasSuffix(s.refusal["new"], "queue sales is guaranteed 2 gpu and uses 0, and it requests 4") {
+		t.Errorf("got %q", s.refusal["new"])
+	}
 }
