@@ -430,6 +430,7 @@ func ExampleDefaultFilters() {
 	// NodeResourcesFit
 	// PodTopologySpread
 	// InterPodAffinity
+	// Unjudged
 }
 
 func ExampleNodeUnschedulable() {

@@ -9,6 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/preemptiontest"
 	"example.com/preemption/relocate"
 	"example.com/preemption/simulate"
@@ -67,16 +68,30 @@ func (l *lab) routesToANode(c *preemption.Cluster, filters []preemption.Filter) 
 	return found
 }
 
-func TestOnlyNilFiltersRefuseAPodWithADisk(t *testing.T) {
+func TestTheDefaultFiltersRefuseAPodWithADisk(t *testing.T) {
+	licence := preemption.NodeFilter("Licence", func(*preemption.Pod, *preemption.Node) preemption.Status { return preemption.Status{} })
 	for name, test := range map[string]struct {
-		filters           []preemption.Filter
-		imitates, refused bool
+		filters                   []preemption.Filter
+		imitates, clears, refused bool
 	}{
-		"nil":               {refused: true},
-		"the caller's own":  {filters: preemption.DefaultFilters()},
-		"as kube-scheduler": {imitates: true},
+		"nil":                             {refused: true},
+		"with a further one":              {filters: append(preemption.DefaultFilters(), licence), refused: true},
+		"cleared by the caller":           {filters: append(preemption.DefaultFilters(), licence), clears: true},
+		"the caller's own":                {filters: []preemption.Filter{preemption.NodeResources()}},
+		"as kube-scheduler":               {imitates: true},
+		"the list as kube-scheduler":      {filters: preemption.DefaultFilters(), imitates: true},
+		"this module's as kube-scheduler": {filters: kube.Filters(), imitates: true, refused: true},
 	} {
 		inLab(t, name, func(l *lab) {
+			if test.clears {
+				if l.tracker == nil {
+					return
+				}
+				l.tracker.SetPodHook(func(_ *v1.Pod, p *preemption.Pod) (*preemption.PodGroup, error) {
+					p.Unjudged = ""
+					return nil, nil
+				})
+			}
 			if l.diskScene(); test.imitates {
 				l.imitateKubeScheduler()
 			}

@@ -19,7 +19,7 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	}
 	state := c.State()
 	d := &draft{
-		ctx: ctx, mover: *m, filters: m.filters(c, g), cluster: c.Clone(),
+		ctx: ctx, mover: *m, filters: m.filters(), cluster: c.Clone(),
 		resources: resourcesOf(c.Nodes()), groups: groupsOf(state), budgets: budgetsOf(state),
 		watches: make(selectorIndex[*watch]), limits: limitsOf(c), constrained: make(map[string]int),
 	}

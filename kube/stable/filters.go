@@ -7,16 +7,24 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
 )
 
-// Filters returns [preemption.DefaultFilters], and one that refuses a pod with [Unjudged] fields on every node, as nil filters
-// do. Add your own filters to this list. If they judge those fields, add them to DefaultFilters instead.
+// Filters returns [preemption.DefaultFilters], which refuse a pod with [Unjudged] fields on every node. With this list, a cluster
+// with [preemption.ClusterState.AsKubeScheduler] refuses it too. If a filter of your own judges those fields, clear
+// [preemption.Pod.Unjudged] in a [PodHook].
 //
 // A node's declared features need k8s.io 0.37, so only the Filters of package kube check those.
-func Filters() []preemption.Filter { return unpublished.Of(new(preemption.Cluster)).RefusingUnjudged() }
+func Filters() []preemption.Filter { return append(preemption.DefaultFilters(), unjudgedFilter) }
 
-// Unjudged lists the fields of a pod that restrict its placement in ways that [preemption.DefaultFilters] overlook.
+var unjudgedFilter = preemption.NodeFilterBy("Unjudged", func(p *preemption.Pod) string { return p.Unjudged },
+	func(reason string, _ *preemption.Node) preemption.Status {
+		if reason == "" {
+			return preemption.Status{}
+		}
+		return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{reason}}
+	})
+
+// Unjudged lists the fields of a pod that restrict its placement in ways that [preemption.DefaultFilters] cannot judge.
 // It leaves out the fields that need a feature which a node has to declare.
 func Unjudged(p *v1.Pod) []string {
 	var fields []string
@@ -45,5 +53,5 @@ func whyUnjudged(p *v1.Pod) string {
 		return "node(s) were not tried because the pod has " + schedulingGates + " (remove the gates)"
 	}
 	return "node(s) could not be checked for the pod's " + strings.Join(fields, " and ") +
-		" (use another scheduler or add your own filter to preemption.DefaultFilters)"
+		" (use another scheduler or add your own filter and clear Pod.Unjudged)"
 }

@@ -20,6 +20,7 @@ import (
 
 func planGang(t testing.TB, objects kube.Objects, x *inventory, members int, withSum bool) func() (victims int) {
 	state, err := objects.State(preemption.Release137)
+	judgeDevices(state)
 	if withSum {
 		countWholeDevices(x, state)
 	}
