@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
 )
 
 // A PodHook completes a converted pod from its object: it may set Queue, Group and Cost. An error
@@ -63,7 +62,6 @@ func (t *Tracker) ImitateKubeScheduler() error {
 	if err != nil {
 		return err
 	}
-	unpublished.Of(cluster).HoldEveryPod(cluster)
 	kept := t.budgets
 	t.cluster, t.budgets = cluster, nil
 	if kept != nil {
