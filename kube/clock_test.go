@@ -229,3 +229,61 @@ func TestATrackersPodWaitsWhateverTheClocks(t *testing.T) {
 		})
 	})
 }
+
+// deleteAgain shortens a pod's grace period as the API server does. If the shorter one is over, the pod is due now, with one second.
+func (l *lab) deleteAgain(name string, seconds int64) {
+	l.change(name, func(p *v1.Pod) {
+		due := p.DeletionTimestamp.Add(time.Duration(seconds-*p.DeletionGracePeriodSeconds) * time.Second)
+		if now := time.Now().Add(l.othersServer); due.Before(now) {
+			due, seconds = now, 1
+		}
+		p.DeletionTimestamp.Time, p.DeletionGracePeriodSeconds = due, &seconds
+	})
+}
+
+// A pod has ten minutes to end. After three of them, somebody deletes it again with a shorter grace period.
+func TestASecondDeletionIsAwaited(t *testing.T) {
+	for seconds, left := range map[int64]time.Duration{1: 0, 30: 0, 200: 20 * time.Second} {
+		for _, isVictim := range []bool{false, true} {
+			t.Run(fmt.Sprint(seconds, " seconds, victim ", isVictim), func(t *testing.T) {
+				withWrongClocks(t, func(l *lab) {
+					if l.tracker == nil || l.schedulersServer != l.othersServer {
+						return
+					}
+					l.hangs["web-09"] = true
+					deletion := time.Now().Add(l.othersServer)
+					if isVictim {
+						l.arrive(1, 0)
+						l.decide(l.objects.Pods[len(l.objects.Pods)-1])
+					}
+					l.change("web-09", func(p *v1.Pod) {
+						p.DeletionTimestamp, p.DeletionGracePeriodSeconds = new(metav1.NewTime(deletion.Add(10*time.Minute))), new(int64(600))
+					})
+					time.Sleep(3 * time.Minute)
+					l.deleteAgain("web-09", seconds)
+					due := time.Now().Add(left)
+					time.Sleep(labStep)
+					l.change("web-09", func(p *v1.Pod) { p.Labels["step"] = "2" })
+					if isVictim {
+						l.play(time.Minute)
+						if len(l.evicted) != 1 {
+							l.t.Errorf("the victims are %v before any is stuck", l.evicted)
+						}
+						l.play(10 * time.Minute)
+						l.want("web-09", "web-08")
+						return
+					}
+					l.arrive(1, 0)
+					l.withCluster(func(c *preemption.Cluster) {
+						e := preemption.Evaluator{WaitFor: preemption.EndingWithinLimit(time.Now(), time.Minute, time.Now())}
+						r, err := e.Preempt(l.t.Context(), c, c.Pod("default", l.objects.Pods[len(l.objects.Pods)-1].Name))
+						l.check(err)
+						if got := c.Pod("default", "web-09").TerminatesAt; !got.Equal(due) || len(r.Delete) > 0 {
+							l.t.Errorf("the old pod is due %v late, and the new one evicts %v", got.Sub(due), r.Delete)
+						}
+					})
+				})
+			})
+		}
+	}
+}
