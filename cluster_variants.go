@@ -2,8 +2,8 @@ package preemption
 
 import "slices"
 
-// A cluster is compiled under one set of rules, but two kinds of decision need another. [BudgetsRespected] reads PDBs as the
-// Eviction API does, even with AsKubeScheduler, and a [Contrast] needs kube-scheduler's rules. This file makes the clone
+// A cluster is compiled under one set of rules, but two kinds of decision need another. [BudgetsRespected] reads PDBs by the
+// library's own rules, even with AsKubeScheduler, and a [Contrast] needs kube-scheduler's rules. This file makes the clone
 // for such a decision, if the rules could change its answer.
 
 // readingPDBsFor returns the cluster on which to decide under a policy.
@@ -49,16 +49,24 @@ func (c *Cluster) readSelectorsBy(rules selectorRules, disputed []*budgetEntry) 
 // disputedBudgets returns the PDBs that cover other pods by other rules: those with an empty selector, those that select
 // a pod without labels, and those with labels that Kubernetes refuses.
 func (c *Cluster) disputedBudgets(other selectorRules) (disputed []*budgetEntry) {
-	if other.unlabelled != c.selectors.unlabelled {
-		for namespace := range c.budgets.byNamespace {
-			lenient := c.budgets.matchingUnlabelled(namespace)
-			if len(lenient) > 0 && !c.hasUnlabelledPod(namespace) {
+	if other == c.selectors {
+		return nil
+	}
+	for namespace, n := range c.budgets.byNamespace {
+		for _, b := range n.others {
+			if b.ignored && other.anyCharacters && c.hasBoundPod(namespace, b.selector.matches) {
+				disputed = append(disputed, b)
+			}
+		}
+		if other.unlabelled != c.selectors.unlabelled {
+			lenient := keep(n.others, (*budgetEntry).matchesUnlabelled)
+			if len(lenient) > 0 && !c.hasBoundPod(namespace, func(labels map[string]string) bool { return len(labels) == 0 }) {
 				lenient = keep(lenient, func(b *budgetEntry) bool { return b.selector.empty() })
 			}
 			disputed = append(disputed, lenient...)
 		}
 	}
-	if other.anyCharacters != c.selectors.anyCharacters {
+	if c.selectors.anyCharacters && !other.anyCharacters {
 		for _, b := range c.budgets.byName {
 			if b.selector.Validate() != nil {
 				disputed = append(disputed, b)
@@ -69,33 +77,26 @@ func (c *Cluster) disputedBudgets(other selectorRules) (disputed []*budgetEntry)
 	return slices.Compact(disputed)
 }
 
-func (c *Cluster) hasUnlabelledPod(namespace string) bool {
+func (c *Cluster) hasBoundPod(namespace string, matches func(labels map[string]string) bool) bool {
 	for id := range c.pods.names.Within(namespace) {
-		if e := c.pods.at(id); e.pod != nil && e.home != none && len(e.pod.Labels) == 0 {
+		if e := c.pods.at(id); e.pod != nil && e.home != none && matches(e.pod.Labels) {
 			return true
 		}
 	}
 	return false
 }
 
-// matchingUnlabelled returns the PDBs of a namespace whose selector matches a pod without labels.
-func (x *budgetIndex) matchingUnlabelled(namespace string) (found []*budgetEntry) {
-	if n := x.byNamespace[namespace]; n != nil {
-		for _, b := range n.others {
-			if b.selector.matches(nil) {
-				found = append(found, b)
-			}
-		}
-	}
-	return found
-}
+func (e *budgetEntry) matchesUnlabelled() bool { return e.selector.matches(nil) }
 
 // budgetsThatMayCover is budgetsCovering for a NodeCase whose policy the caller has yet to choose.
 func (c *Cluster) budgetsThatMayCover(victims []*Victim) []*PodDisruptionBudget {
 	entries := c.entriesCovering(victims)
-	if !c.selectors.unlabelled {
+	if c.selectors != ownSelectors {
+		onlyIfRespected := func(b *budgetEntry) bool { return b.ignored || !c.selectors.unlabelled && b.matchesUnlabelled() }
 		for _, v := range victims {
-			entries = append(entries, c.budgets.matchingUnlabelled(v.Pods[0].Namespace)...)
+			if n := c.budgets.byNamespace[v.Pods[0].Namespace]; n != nil {
+				entries = append(entries, keep(n.others, onlyIfRespected)...)
+			}
 		}
 	}
 	return inOrderOfCharging(entries)

@@ -57,11 +57,11 @@ func (t *tenants) evictableTeammates(queue string) []teammate {
 		return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(x.UID, y.UID), cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name))
 	})
 	var gone []*preemption.Victim
-	release, pdbs := t.releaseForPDBs(t.cluster.Release(), t.evaluator), t.cluster.DisruptionBudgets()
+	pdbs := t.cluster.DisruptionBudgets()
 	isPreference := t.evaluator.Budgets != preemption.BudgetsRespected
 	for _, x := range all {
 		with := append(gone, x.Victim)
-		if t.accepts(x.Victim) && (len(pdbs) == 0 || isPreference || release.CountViolations(with, pdbs) == 0) {
+		if t.accepts(x.Victim) && (len(pdbs) == 0 || isPreference || t.countViolations(t.cluster.Release(), t.evaluator, with, pdbs) == 0) {
 			gone, list = with, append(list, x)
 		}
 	}

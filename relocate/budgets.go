@@ -15,9 +15,7 @@ type budget struct {
 func budgetsOf(state preemption.ClusterState) selectorIndex[*budget] {
 	index := make(selectorIndex[*budget])
 	for _, b := range state.DisruptionBudgets {
-		if !state.AsKubeScheduler || b.Selector.Validate() == nil {
-			index.add(scope{namespace: b.Namespace}, b.Selector, &budget{b, int(b.Allowed)})
-		}
+		index.add(scope{namespace: b.Namespace}, b.Selector, &budget{b, int(b.Allowed)})
 	}
 	return index
 }

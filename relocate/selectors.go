@@ -56,7 +56,7 @@ func (x selectorIndex[T]) matching(p *preemption.Pod) (items []T) {
 	}
 	search("", "")
 	for key, value := range p.Labels {
-		if key != "" {
+		if key != "" || value != "" { // the shelf without a label has been searched
 			search(key, value)
 		}
 	}

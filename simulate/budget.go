@@ -73,11 +73,12 @@ func (s *Simulation) setBudgets() error {
 }
 
 // budgetsOver returns the budgets that cover a pod. An empty selector covers every pod of the namespace, as for the
-// disruption controller. With AsKubeScheduler, one that Kubernetes would refuse covers none.
+// disruption controller. With AsKubeScheduler, one that Kubernetes would refuse covers none, unless PDBs are respected.
 func (s *Simulation) budgetsOver(p *preemption.Pod) []*budget {
 	var over []*budget
+	anyLabels := !s.asKubeScheduler || s.evaluator.Budgets == preemption.BudgetsRespected
 	for _, b := range s.budgets[p.Namespace] {
-		if b.object.Selector.Matches(p.Labels) && (!s.asKubeScheduler || b.object.Selector.Validate() == nil) {
+		if b.object.Selector.Matches(p.Labels) && (anyLabels || b.object.Selector.Validate() == nil) {
 			over = append(over, b)
 		}
 	}

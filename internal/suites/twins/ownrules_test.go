@@ -231,9 +231,13 @@ func (x *living) checkNodeCases() (protected int) {
 	if err != nil {
 		return 0
 	}
+	// A selector that cannot be evaluated is an error in a NodeCase, as it is in a cluster with the default rules.
+	all := slices.DeleteFunc(slices.Clone(x.cluster.DisruptionBudgets()), func(b *preemption.PodDisruptionBudget) bool {
+		return b.Selector != nil && new(preemption.Cluster).SetBudget(b) != nil
+	})
 	for _, n := range x.cluster.Nodes() {
 		var selections []string
-		for _, budgets := range [][]*preemption.PodDisruptionBudget{nil, x.cluster.DisruptionBudgets()} {
+		for _, budgets := range [][]*preemption.PodDisruptionBudget{nil, all} {
 			k, err := x.cluster.NodeCase(x.Question.Pod, n, filters)
 			if err != nil {
 				return 0 // there are tenants
