@@ -39,7 +39,8 @@ func (s *scheduler) schedule(now time.Time, nodes []*preemption.Node, pods []*pr
 	slices.SortStableFunc(pending, func(a, b *preemption.Pod) int { return cmp.Compare(b.Priority, a.Priority) })
 
 	current := s.newPass(now, nodes, pods)
-	failures := []error{current.countPDBs(pdbs, pods)}
+	current.countPDBs(pdbs, pods)
+	var failures []error
 	for _, pod := range pending {
 		err := current.try(pod)
 		if err != nil {

@@ -17,7 +17,6 @@ type pass struct {
 	nodes  []*node
 	byName map[string]*node
 	pdbs   []*preemption.PodDisruptionBudget
-	frozen map[string]bool // the namespaces in which nobody is evicted, because a PDB is invalid
 }
 
 // A node is what a pass knows about one node.
@@ -41,7 +40,7 @@ func idOf(p *preemption.Pod) podID { return podID{p.Namespace, p.Name, p.UID} }
 
 func (s *scheduler) newPass(now time.Time, nodes []*preemption.Node, pods []*preemption.Pod) *pass {
 	s.keepHistoriesOf(pods)
-	fresh := &pass{scheduler: s, now: now, byName: make(map[string]*node), frozen: make(map[string]bool)}
+	fresh := &pass{scheduler: s, now: now, byName: make(map[string]*node)}
 	for _, n := range nodes {
 		fresh.byName[n.Name] = &node{Node: n}
 		fresh.nodes = append(fresh.nodes, fresh.byName[n.Name])

@@ -19,9 +19,6 @@ func main() {
 	search := gpuJob("search", 1, 2, 8)
 	search.pdb = &preemption.PodDisruptionBudget{Name: "search", Allowed: 1} // too few for a job of two tasks
 	search.pdb.Selector = &preemption.Selector{MatchLabels: map[string]string{"service": "search"}}
-	if err := search.pdb.Selector.Validate(); err != nil { // the library ignores such a PDB
-		log.Fatal(err)
-	}
 	search.start(a, time.Now())
 	gpuJob("sweep", 10, 2, 6).start(b, time.Now())
 	gpuJob("logs", 5, 2, 2).start(b, time.Now())
