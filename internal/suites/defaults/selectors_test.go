@@ -8,6 +8,7 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/preemptiontest"
 	"example.com/preemption/relocate"
+	"example.com/preemption/simulate"
 )
 
 func requiring(key string, op preemption.SelectorOperator, values ...string) *preemption.Selector {
@@ -189,5 +190,24 @@ func TestARespectedPDBWithoutAMeaningStopsTheEvictionsOfItsNamespace(t *testing.
 				}
 			}
 		}
+	}
+}
+
+// The PDB's owner wants one of the two reports, so the simulated controller has to count both.
+func TestASimulationCountsThePodsOfARespectedPDBOfAnyLabel(t *testing.T) {
+	state := full(pod("report-0", "a", 0, 1, 9, asReport), pod("report-1", "b", 0, 1, 9, asReport))
+	state.AsKubeScheduler = true
+	world := simulate.World{
+		Cluster: build(t, state), Arrivals: []simulate.Arrival{{Pod: pod("urgent", "", 100, 1, 0)}},
+		Budgets: []simulate.Budget{{
+			PodDisruptionBudget: pdb(oddSelectors["a slash"], 0)[0],
+			MinAvailable:        &preemption.Amount{Value: 1},
+		}},
+	}
+	world.Policy.Evaluator.Budgets = preemption.BudgetsRespected
+	r, err := simulate.Run(t.Context(), world)
+	check(t, err)
+	if r.Cluster().Pod("ns", "urgent").NodeName == "" {
+		t.Errorf("urgent does not start: %q", r.Descriptions())
 	}
 }
