@@ -203,7 +203,9 @@ func (l *lab) withCluster(f func(*preemption.Cluster)) {
 	}
 	state, err := l.objects.State(preemption.Release137)
 	l.check(err)
-	state.AsKubeScheduler = l.imitates
+	if l.imitates {
+		state = asKubeScheduler(state, &l.objects)
+	}
 	c, err := preemption.NewCluster(state)
 	l.check(err)
 	f(c)

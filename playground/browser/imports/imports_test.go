@@ -79,6 +79,9 @@ func stateByKube(t *testing.T, dump []byte, release preemption.Release) preempti
 	}
 	state, err := o.State(release)
 	check(t, err)
+	for i, b := range o.PodDisruptionBudgets {
+		state.DisruptionBudgets[i] = kube.DisruptionBudget(b) // the page takes each status as it is
+	}
 	return state
 }
 
