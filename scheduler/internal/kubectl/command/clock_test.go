@@ -84,7 +84,7 @@ func TestAVictimOfADumpThatHangsIsGivenUp(t *testing.T) {
 	for _, off := range wrongClocks {
 		for name, c := range map[string]stampedCluster{"the kubelets": {kubelets: off}, "the API server": {apiServer: off}} {
 			quiet := c.preempting(time.Hour)
-			cases := []commandCase{{fmt.Sprint(name, " ", off), quiet + c.running("agent-1", "b1", 500, 0, time.Minute, ""), "", explain, 0, givesUpItsVictim}}
+			cases := []commandCase{{fmt.Sprint(name, " ", off), listOf(quiet + c.running("agent-1", "b1", 500, 0, time.Minute, "")), "", explain, 0, givesUpItsVictim}}
 			if c.apiServer-c.kubelets < time.Hour { // otherwise no time in a quiet dump lies after the deletion
 				cases = append(cases, commandCase{fmt.Sprint(name, " ", off, " in a quiet dump"), quiet, "", explain, 0, givesUpItsVictim})
 			}

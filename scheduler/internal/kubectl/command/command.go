@@ -90,10 +90,12 @@ From Kubernetes 1.34 on, add deviceclasses,resourceslices,resourceclaims and
 resourceclaimtemplates; add devicetaintrules,podgroups,compositepodgroups where
 the cluster serves them. Missing resource types produce warnings.`
 
-// dumpCommand is continued at the margin: a space would end the list of types.
-const dumpCommand = `kubectl get -A -o json nodes,pods,pdb,priorityclasses,namespaces,limitranges,\
-runtimeclasses,pvc,pv,storageclasses,csinodes,csidrivers,csistoragecapacities,\
-volumeattachments,resourcequotas,deploy,rs,sts,ds,jobs,hpa,events > dump.json`
+// dumpCommand is continued at the margin: a space would end the list of types. Events and nodes come before the
+// pods, because only then can their times prove that a pod hangs.
+const dumpCommand = `kubectl get -A -o json events,nodes,pods,pdb,priorityclasses,namespaces,\
+limitranges,runtimeclasses,pvc,pv,storageclasses,csinodes,csidrivers,\
+csistoragecapacities,volumeattachments,resourcequotas,deploy,rs,sts,ds,jobs,\
+hpa > dump.json`
 
 // New returns the command.
 func New(streams genericiooptions.IOStreams) *cobra.Command {

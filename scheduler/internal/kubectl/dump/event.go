@@ -29,6 +29,7 @@ func events[T any, P object[T]](convert func(P) Event) store {
 				return err
 			}
 			e := convert(x)
+			c.noteOrder(e, p.at)
 			// Other events only date the dump, so the latest of a run is enough.
 			if last := len(c.Events) - 1; last >= 0 && !e.matters() && !c.Events[last].matters() {
 				if e.When.After(c.Events[last].When) {

@@ -19,6 +19,7 @@ const standardInput = "-"
 // A loader reads files, directories and URLs, and counts what it passes over.
 type loader struct {
 	scanner   scanner // copied for each source
+	pages     pages
 	recursive bool
 	manifest  bool // a dump may lie beside a kustomization, but a manifest may not
 	stdin     io.Reader

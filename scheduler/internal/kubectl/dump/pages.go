@@ -20,12 +20,8 @@ type paged struct {
 }
 
 // see takes a list without its items.
-func (p pages) see(list []byte, kind string, at place) {
-	var head metav1.List
-	if p == nil || json.Unmarshal(list, &head) != nil {
-		return
-	}
-	key := kind + " " + head.ResourceVersion
+func (p pages) see(head *metav1.List, at place) {
+	key := head.Kind + " " + head.ResourceVersion
 	p[key] = paged{at, p[key].complete || head.Continue == ""}
 }
 

@@ -9,6 +9,8 @@ import (
 	"io"
 	"regexp"
 	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // A scanner splits one source into objects. The source is a sequence of JSON values
@@ -16,8 +18,9 @@ import (
 type scanner struct {
 	source string
 	kept   *keep // nil keeps all fields
-	pages  pages // nil does not follow them
 	emit   func(piece) error
+	// endList, if not nil, is told of each list after its items.
+	endList func(head *metav1.List, at place)
 	// skip is told each line that is passed over, except comments and container logs.
 	skip func(at place, line string)
 	// arrays reads a top-level JSON array as a list, as support bundles have them.
@@ -77,7 +80,7 @@ func (s *scanner) scan(r io.Reader) (err error) {
 }
 
 func (s *scanner) stream(in *bufio.Reader, at place, emit func(piece) error) *stream {
-	return &stream{in: in, line: at.line, source: s.source, kept: s.kept, pages: s.pages, emit: emit}
+	return &stream{in: in, line: at.line, source: s.source, kept: s.kept, endList: s.endList, emit: emit}
 }
 
 // seekData advances to the next value or document and reports whether there is one.

@@ -1,15 +1,11 @@
 package live
 
-import (
-	"net/http"
-
-	"example.com/preemption/scheduler/internal/kubectl/dump"
-)
+import "net/http"
 
 // A clockReader notes the Date of each answer, because this machine's clock may differ from the API server's.
 type clockReader struct {
-	next     http.RoundTripper
-	contents *dump.Contents
+	next   http.RoundTripper
+	reader *Reader
 }
 
 func (r clockReader) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -17,8 +13,8 @@ func (r clockReader) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if date, err := http.ParseTime(answer.Header.Get("Date")); err == nil {
-		r.contents.ServerTime = date
+	if date, err := http.ParseTime(answer.Header.Get("Date")); err == nil && !r.reader.clockStopped {
+		r.reader.Contents.ServerTime = date
 	}
 	return answer, nil
 }

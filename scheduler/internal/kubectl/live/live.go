@@ -28,8 +28,9 @@ import (
 
 // A Reader fills Contents. A list that fails is recorded there as unread.
 type Reader struct {
-	Contents *dump.Contents
-	client   *rest.RESTClient
+	Contents     *dump.Contents
+	client       *rest.RESTClient
+	clockStopped bool // later answers leave the ServerTime as it is
 }
 
 // NewReader returns a reader for the cluster of a configuration.
@@ -40,10 +41,11 @@ func NewReader(config *rest.Config) (*Reader, error) {
 	config.QPS, config.Burst = 50, 300
 	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	config.UserAgent = cmp.Or(config.UserAgent, rest.DefaultKubernetesUserAgent())
-	contents := &dump.Contents{Live: true}
-	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return clockReader{next, contents} })
-	client, err := rest.UnversionedRESTClientFor(config)
-	return &Reader{Contents: contents, client: client}, err
+	r := &Reader{Contents: &dump.Contents{Live: true}}
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return clockReader{next, r} })
+	var err error
+	r.client, err = rest.UnversionedRESTClientFor(config)
+	return r, err
 }
 
 // Version returns the API server's version, or "" if it does not tell.
