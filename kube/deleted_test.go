@@ -27,8 +27,12 @@ func TestACommitBringsNoDeletedPodBack(t *testing.T) {
 				listed := l.listUrgent(imitates)
 				leave(l, stable.PodOf(listed))
 				for _, commit := range l.commitsFor(listed) {
-					l.withCluster(func(c *preemption.Cluster) { l.check(commit(c)) })
-					l.tracker.Forget(l.podInCluster("web-00"))
+					l.withCluster(func(c *preemption.Cluster) {
+						l.check(commit(c.Clone())) // a clone may try a pod that does not exist
+						if err := commit(c); !errors.Is(err, preemption.ErrStale) {
+							l.t.Errorf("the error is %v", err)
+						}
+					})
 					if ghost, victim := l.podInCluster(listed.Name), l.podInCluster("web-00"); ghost != nil || victim.Termination != preemption.NotTerminating {
 						l.t.Errorf("the cluster has %v, and its victim is %v", ghost, victim.Termination)
 					}
@@ -60,7 +64,8 @@ func TestATrackerKeepsTheCallersOwnNominee(t *testing.T) {
 	inLab(t, "a placeholder", func(l *lab) {
 		l.webs(1)
 		l.withCluster(func(c *preemption.Cluster) {
-			l.check(c.Nominate(&preemption.Pod{Namespace: "default", Name: "spare"}, "n0"))
+			spare := &preemption.Pod{Namespace: "default", Name: "spare"}
+			l.check(c.Commit(&preemption.Result{Preemptor: spare, Node: c.Node("n0"), Nomination: preemption.SetNomination}))
 		})
 		if l.tracker != nil && l.podInCluster("spare") == nil {
 			l.t.Error("the placeholder is gone")
