@@ -178,3 +178,32 @@ func TestALongPauseDelaysGivingUpByOneCycle(t *testing.T) {
 	s.after(time.Hour).expect("")
 	s.expect("stop c, stop d")
 }
+
+// One cycle has a clock that is a year ahead. The platform then reports the victim by its own clock.
+func TestADateThatLiesTooFarAheadCanBeCorrected(t *testing.T) {
+	for name, tt := range map[string]struct {
+		behind  time.Duration // the platform's clock
+		hangs   bool
+		victims int
+	}{
+		"the victim hangs":                       {0, true, 2},
+		"it ends":                                {0, false, 1},
+		"it ends, and the platform's clock lags": {time.Hour, false, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withAndWithoutTeams(t, 4, 32, func(s *platform, team, other string) {
+				urgent := inQueue(team, sized(8, "urgent", 9, ""))
+				s.fill(other)
+				s.add(urgent)
+				s.ends = func(p *preemption.Pod) bool {
+					return s.now.Sub(noon) >= p.GracePeriod && !(tt.hangs && p.Name == s.victims[0])
+				}
+				s.cycleAt(noon.Add(year))
+				s.cycleAt(noon)
+				s.change(s.victims[0], func(p *preemption.Pod) { p.TerminatesAt = noon.Add(p.GracePeriod - tt.behind) })
+				s.play(5 * time.Minute)
+				s.want(tt.victims, urgent)
+			})
+		})
+	}
+}
