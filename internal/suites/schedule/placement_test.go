@@ -67,14 +67,53 @@ func TestWorkWithoutGPUsTakesTheirNodesOnlyForWhatIsLeft(t *testing.T) {
 	}
 }
 
+// mostOnANode counts a service's running replicas on its fullest node.
+func (s *platform) mostOnANode() (most int) {
+	for _, n := range s.Nodes() {
+		most = max(most, len(slices.DeleteFunc(slices.Clone(s.PodsOn(n)), func(p *preemption.Pod) bool { return p.Owner.Kind != "Service" })))
+	}
+	return most
+}
+
 // The one node without GPUs has room for all replicas.
-func TestAvoidingGPUsPutsNoWholeServiceOnOneNode(t *testing.T) {
+func TestAvoidingGPUsPutsNoMoreThanHalfAServiceOnOneNode(t *testing.T) {
 	for _, group := range []string{"", "web"} {
 		s := mixedPlatform(t, 1)
 		web := s.job(inGroup(group, ofService("web", withCores(1, sized(0, "web", 0, "")))), 6)
 		s.play(time.Minute)
-		if nodes := s.nodesOf(web...); len(nodes) < 2 || group == "" && len(s.PodsOn(s.Node("plain0"))) != 5 {
-			t.Errorf("with the group %q the replicas are on %v", group, nodes)
+		if s.want(0, web...); s.mostOnANode() > 3 || group == "" && len(s.PodsOn(s.Node("plain0"))) != 3 {
+			t.Errorf("with the group %q, one node has %d replicas, and plain0 has %v", group, s.mostOnANode(), s.PodsOn(s.Node("plain0")))
+		}
+	}
+}
+
+// The node without GPUs has room for five of the six replicas.
+func TestAvoidingGPUsPutsNoMoreThanHalfAGangOfReplicasOnOneNode(t *testing.T) {
+	s := mixedPlatform(t, 1)
+	web := s.job(inGroup("web", ofService("web", withCores(3, sized(0, "web", 0, "")))), 6)
+	s.play(time.Minute)
+	if s.want(0, web...); s.mostOnANode() > 3 {
+		t.Errorf("one node has %d replicas", s.mostOnANode())
+	}
+}
+
+// Each step of a rollout adds a replica, and then stops the oldest. Two nodes without GPUs are enough for the service.
+func TestRolloutsPutNoServiceOnOneNode(t *testing.T) {
+	for _, plainNodes := range []int{1, 2} {
+		for size := 2; size <= 8; size++ {
+			s := mixedPlatform(t, plainNodes)
+			var web []*preemption.Pod
+			for step := range 6 * size {
+				web = append(web, ofService("web", withCores(1, sized(0, fmt.Sprint("web-", step), 0, ""))))
+				s.add(web[step])
+				if s.play(time.Second); step < size {
+					continue
+				}
+				s.must(s.RemovePod("", web[step-size].Name))
+				if nodes := s.nodesOf(web...); len(nodes) < 2 || plainNodes == 2 && slices.ContainsFunc(nodes, hasGPUs) {
+					t.Fatalf("beside %d nodes without GPUs, %d replicas are on %v after step %d", plainNodes, size, nodes, step)
+				}
+			}
 		}
 	}
 }
