@@ -130,3 +130,33 @@ func TestNoLowerPodStartsInTheRoomOfAGangWhoseOldPodsStillStop(t *testing.T) {
 		})
 	}
 }
+
+// The job's old pod takes five minutes to stop. A lower pod on another node has been deleted too.
+func TestARestartedJobEvictsNobodyBesideAnotherDeletedPod(t *testing.T) {
+	for name, due := range map[string]time.Duration{"it is as slow": 5 * time.Minute, "it hangs": 20 * time.Second} {
+		for _, group := range []string{"", "job"} {
+			t.Run(name+"/"+group, func(t *testing.T) {
+				withAndWithoutTeams(t, 3, 8, func(s *platform, team, other string) {
+					like := inGroup(group, inQueue(team, sized(8, "new", 9, "")))
+					old := deleted(like.Clone(), noon.Add(5*time.Minute))
+					old.Name, old.UID, old.NodeName, old.GracePeriod = "old", "old", "n0", 5*time.Minute
+					next := s.job(like, 1)
+					s.add(old, inQueue(other, deleted(sized(8, "deleted", 0, "n1"), noon.Add(due))))
+					s.fill(other)
+					s.ends = func(*preemption.Pod) bool { return s.now.Sub(noon) >= 5*time.Minute }
+					s.play(6 * time.Minute)
+					s.want(0, next...)
+				})
+			})
+		}
+	}
+}
+
+func TestARestartedJobAwaitsItsOldPodsAlthoughEligibleRejectsThem(t *testing.T) {
+	withAndWithoutTeams(t, 8, 32, func(s *platform, team, other string) {
+		s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Eligible = preemption.PriorityGap(10) }
+		_, next := s.restart(team, other, 4, 2*time.Minute, 0)
+		s.play(3 * time.Minute)
+		s.want(0, next...)
+	})
+}
