@@ -17,8 +17,11 @@ type applicant struct {
 	belonging
 	place int // among all applicants, by priority and then arrival
 	team  *teamLine
+	// hasUsedClaim says that the claimed members of an elastic job have had their turn, and wait for their room.
+	hasUsedClaim bool
 
 	// These are set at its turn.
+	stage     stage
 	gang      *Gang // nil for a single pod
 	borrows   bool
 	isPatient bool // it may still wait instead of evicting

@@ -1,0 +1,124 @@
+package schedule_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+// elasticJob adds copies of a pod, of which one is enough to start.
+func (s *platform) elasticJob(like *preemption.Pod, size int, within string) []*preemption.Pod {
+	workers := s.job(inGroup(like.Name, like), size)
+	s.must(s.SetPodGroup(&preemption.PodGroup{Name: like.Name, DisruptionMode: preemption.DisruptAll, MinCount: 1, Within: within}))
+	return workers
+}
+
+func (s *platform) wantRunning(count int, pods []*preemption.Pod) {
+	s.Helper()
+	if running := slices.DeleteFunc(slices.Clone(pods), func(p *preemption.Pod) bool { return s.nodesOf(p) == nil }); len(running) != count {
+		s.Errorf("%v run, want %d", running, count)
+	}
+}
+
+// Both teams borrow GPUs. Ads also has a small pod without a GPU, which is guaranteed.
+func TestAClaimPromotesNoTeammates(t *testing.T) {
+	for _, host := range []string{"n0", "gone"} {
+		s, small := newPlatform(t, 4), on(host, of("ads", "small", 0, 0, ""))
+		s.teams(&preemption.Queue{Name: "ads", Guarantee: preemption.Resources{preemption.PodCount: 1, gpu: 0}}, team("research", "", 0))
+		s.add(small)
+		s.job(of("ads", "batch", 1, 8, ""), 5)
+		urgent := s.job(of("research", "urgent", 1000, 8, ""), 4)
+		s.play(time.Minute)
+		s.want(0, urgent...)
+	}
+}
+
+// Each of eight nodes takes one pod. Research is guaranteed one node, and its elastic job asks for all.
+func TestAnElasticJobsFurtherWorkersComeAfterOtherTeams(t *testing.T) {
+	for name, tt := range map[string]struct {
+		ads             int64
+		add             func(s *platform) []*preemption.Pod
+		workers, others int
+	}{
+		"guaranteed pods":         {56, func(s *platform) []*preemption.Pod { return s.job(of("ads", "task", 0, 8, ""), 7) }, 1, 7},
+		"fewer of them":           {56, func(s *platform) []*preemption.Pod { return s.job(of("ads", "task", 0, 8, ""), 3) }, 5, 3},
+		"another elastic job":     {24, func(s *platform) []*preemption.Pod { return s.elasticJob(of("ads", "other", 0, 8, ""), 8, "") }, 5, 3},
+		"higher borrowers":        {0, func(s *platform) []*preemption.Pod { return s.job(of("ads", "task", 1000, 8, ""), 8) }, 1, 7},
+		"but not lower borrowers": {0, func(s *platform) []*preemption.Pod { return s.job(of("ads", "task", 0, 8, ""), 8) }, 8, 0},
+	} {
+		for _, isFree := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, ", free at once: ", isFree), func(t *testing.T) {
+				s := newPlatform(t, 8)
+				if s.teams(team("ads", "", tt.ads), team("research", "", 8), team("old", "", 0)); !isFree {
+					s.fill("old")
+					s.stop(s.State().Pods...)
+				}
+				workers, others := s.elasticJob(of("research", "worker", 1, 8, ""), 8, ""), tt.add(s)
+				s.play(time.Minute)
+				s.want(0)
+				s.wantRunning(tt.workers, workers)
+				s.wantRunning(tt.others, others)
+			})
+		}
+	}
+}
+
+// The small guaranteed pods would each take a node of their own.
+func TestAnElasticJobsMinimumKeepsItsTurn(t *testing.T) {
+	s := newPlatform(t, 2)
+	s.teams(team("ads", "", 8), team("research", "", 8))
+	workers := s.elasticJob(of("research", "worker", 100, 8, ""), 2, "")
+	replicas := s.job(ofService("web", of("ads", "web", 0, 1, "")), 2)
+	s.play(time.Minute)
+	s.want(0, append(replicas, workers[0])...)
+}
+
+// The first zone has room for the guaranteed worker, but only the second for all.
+func TestAnElasticJobTakesTheZoneThatHasRoomForItsFurtherWorkers(t *testing.T) {
+	s := newPlatform(t, 1)
+	for i := range 4 {
+		s.addNode(fmt.Sprint("m", i), "large", preemption.Resources{gpu: 8})
+	}
+	s.teams(team("ads", "", 8), team("research", "", 8))
+	workers, task := s.elasticJob(of("research", "worker", 1, 8, ""), 4, "zone"), of("ads", "task", 0, 8, "")
+	s.add(task)
+	s.play(time.Minute)
+	s.want(0, append(workers, task)...)
+}
+
+// Each of four nodes takes one pod, and both teams ask for all. The queue legacy has the priority 50.
+func TestAByPriorityPodGoesAfterAllHigherPods(t *testing.T) {
+	for name, tt := range map[string]struct {
+		guarantee int64
+		priority  int32
+		running   int
+	}{
+		"higher borrowers":                {0, 100, 0},
+		"higher guaranteed pods":          {32, 100, 0},
+		"but not after lower borrowers":   {0, 0, 4},
+		"nor after lower guaranteed pods": {32, 0, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newPlatform(t, 4)
+			s.teams(&preemption.Queue{Name: legacy, ByPriority: true}, team("ads", "", tt.guarantee))
+			old := s.job(of(legacy, "old", 50, 8, ""), 4)
+			s.job(of("ads", "train", tt.priority, 8, ""), 4)
+			s.play(time.Minute)
+			s.want(0)
+			s.wantRunning(tt.running, old)
+		})
+	}
+}
+
+// The small pod has two higher teammates that fit nowhere. If it waited for them, it would have to evict the borrower of lab.
+func TestAClaimPassesHigherTeammatesToComeBeforeAnotherTeam(t *testing.T) {
+	s, small := newPlatform(t, 1), of("ads", "small", 0, 2, "")
+	s.teams(team("ads", "", 2), team("lab", "", 0))
+	s.job(of("ads", "huge", 100, 16, ""), 2)
+	s.add(small, of("lab", "borrower", 50, 8, ""))
+	s.play(time.Minute)
+	s.want(0, small)
+}
