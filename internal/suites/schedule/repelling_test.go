@@ -127,3 +127,75 @@ func (s *scene) rebuild(state preemption.ClusterState) {
 	s.Cluster, err = preemption.NewCluster(state)
 	s.must(err)
 }
+
+// A nominee of research waits on n0 for a victim that takes an hour to stop. It avoids all pods, by host or by zone.
+func TestWhichNomineeOfAnotherTeamRepels(t *testing.T) {
+	lowerTeammate := func(s *platform, _, _ *preemption.Pod) { s.add(of("ads", "low", 0, 8, "far")) }
+	for name, tt := range map[string]struct {
+		ads, research int64 // the guarantees
+		priority      int32 // that of the nominee is 10
+		vary          func(s *platform, nominee, p *preemption.Pod)
+		starts        bool
+	}{
+		"a borrower does not repel a guaranteed pod":   {ads: 8, priority: 1000, starts: true},
+		"not even a lower one":                         {ads: 8, priority: 0, starts: true},
+		"nor one that needs its lower teammates' part": {ads: 8, priority: 1000, vary: lowerTeammate, starts: true},
+		"a nominee without a GPU does not repel a higher pod": {ads: 8, research: 8, priority: 1000, starts: true,
+			vary: func(_ *platform, nominee, _ *preemption.Pod) {
+				nominee.Requests = preemption.Resources{preemption.CPU: 8}
+			}},
+		"a lower borrower repels no ByPriority pod": {priority: 1000, starts: true,
+			vary: func(s *platform, _, _ *preemption.Pod) { s.teams(&preemption.Queue{Name: "ads", ByPriority: true}) }},
+		"a guaranteed nominee repels a borrower":     {research: 8, priority: 1000},
+		"and a guaranteed pod, which has come later": {ads: 8, research: 8, priority: 1000},
+		"and a ByPriority pod, which cannot evict it": {research: 8, priority: 1000,
+			vary: func(s *platform, _, _ *preemption.Pod) { s.teams(&preemption.Queue{Name: "ads", ByPriority: true}) }},
+		"a borrower repels a lower borrower": {priority: 0},
+	} {
+		for _, key := range []string{"host", "zone"} {
+			t.Run(name+"/"+key, func(t *testing.T) {
+				s, nominee, p := newPlatform(t, 0), of("research", "nominee", 10, 4, ""), withCores(1, of("ads", "new", tt.priority, 2, ""))
+				s.teams(team("ads", "", tt.ads), team("research", "", tt.research))
+				s.addNode("n0", "near", preemption.Resources{gpu: 8, preemption.CPU: 16})
+				s.addNode("far", "far", preemption.Resources{gpu: 8})
+				if key == "zone" {
+					s.addNode("empty", "near", preemption.Resources{gpu: 2, preemption.CPU: 4})
+				}
+				slow := withCores(10, deleted(of("research", "slow", 0, 6, "n0"), noon.Add(time.Hour)))
+				slow.Termination, slow.GracePeriod, nominee.NominatedNode = preemption.TerminatingByPreemption, time.Hour, "n0"
+				nominee.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: key, Selector: selecting("app")}}}
+				if p.Labels = web; tt.vary != nil {
+					tt.vary(s, nominee, p)
+				}
+				s.add(slow, on("n0", nominee), p)
+				if s.play(time.Minute); (s.nodesOf(p) != nil) != tt.starts || len(s.victims) > 0 {
+					t.Errorf("it runs on %v, and the victims are %v: %s", s.nodesOf(p), s.victims, s.refusal["new"])
+				}
+			})
+		}
+	}
+}
+
+// The pod db is guaranteed, and avoids web, which borrows. Web's replacement evicts a slow teammate, and so becomes a nominee too.
+func TestANominatedReplacementKeepsAwayFromItsPreemptor(t *testing.T) {
+	s, batch, db := newPlatform(t, 1), of("shop", "batch", 0, 2, "small"), of("data", "db", 10, 4, "")
+	s.teams(team("data", "", 8), team("shop", "", 0))
+	s.addNode("small", "1", preemption.Resources{gpu: 2})
+	s.replaces, batch.GracePeriod, db.Constraints = true, 4*time.Minute, apartFrom("web", "host")
+	s.add(ofService("web", of("shop", "web", 10, 2, "n0")), batch, db)
+	s.play(10 * time.Minute)
+	s.want(2, db)
+}
+
+// Only one of the job's two nominated workers is guaranteed. That one would evict web, although web is higher.
+func TestAnElasticNomineeRepelsByTheClaimOfItsMinimum(t *testing.T) {
+	s, like := newPlatform(t, 1), of("lab", "worker", 0, 4, "")
+	s.teams(team("lab", "", 4), team("shop", "", 0))
+	s.addNode("small", "0", preemption.Resources{gpu: 1})
+	like.Constraints, like.NominatedNode = apartFrom("web", "zone"), "n0"
+	workers := s.elasticJob(like, 2, "")
+	s.add(deleted(of("shop", "old", 0, 8, "n0"), noon.Add(30*time.Second)), ofService("web", of("shop", "web", 100, 1, "")))
+	s.change("web", func(p *preemption.Pod) { p.NodeSelector = map[string]string{"host": "small"} })
+	s.play(2 * time.Minute)
+	s.want(0, workers...)
+}

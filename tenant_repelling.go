@@ -1,23 +1,15 @@
 package preemption
 
-import "slices"
+import (
+	"slices"
+	"sync"
+
+	"example.com/preemption/internal/reclaim"
+)
 
 // The pod db avoids web, so it evicts the replica of web on node a. If the replacement then started on a, db would evict that
 // too, and so on for ever. So a pod keeps out of the domain of a nominee that would have to evict it. [InterPodAffinity] applies
 // this, and takes such a nominee for a bound pod. The nominee's spread counts as an anti-affinity if the pod would break it.
-
-// termsOfNominee returns the terms by which a nominee may come to evict the pods that they select.
-func termsOfNominee(p *Pod) []PodAffinityTerm {
-	terms := slices.Clip(p.constraints().PodAntiAffinity)
-	for _, spread := range p.constraints().TopologySpread {
-		terms = append(terms, spread.asAntiAffinityOf(p))
-	}
-	return terms
-}
-
-func (c *TopologySpreadConstraint) asAntiAffinityOf(p *Pod) PodAffinityTerm {
-	return PodAffinityTerm{TopologyKey: c.TopologyKey, Selector: c.termFor(p).selector}
-}
 
 // A newcomer is a pod that is to be placed, together with the other members of its gang.
 type newcomer struct {
@@ -28,6 +20,7 @@ type newcomer struct {
 	members     []*Pod
 	isMember    func(*Pod) bool
 	isNominated bool
+	stage       func() stage
 }
 
 // repellingNominees makes the cluster a [repellingView].
@@ -37,24 +30,38 @@ func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided counte
 		return nil, nil
 	}
 	n := &newcomer{Pod: p, cluster: c, shown: shown, priority: c.nomineePriority(p), members: []*Pod{p}, isMember: func(other *Pod) bool { return samePod(p, other) }}
+	job := Gang{Members: n.members}
 	if g != nil {
-		n.priority, n.members = max(n.priority, g.Priority), g.Members
+		job, n.priority, n.members = *g, max(n.priority, g.Priority), g.Members
 		n.isMember = func(other *Pod) bool {
 			return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, other) })
 		}
 	}
 	n.isNominated = c.nominationOf(n.members[0]) != ""
+	job.Priority, n.stage = n.priority, sync.OnceValue(func() stage { return (&claimJudge{cluster: c}).stageOf(&job) })
 	if avoidsOthers {
-		avoided = n.nominees(n.mayBeEvictedBy)
+		avoided = n.nominees(n.givesWayTo)
 	}
 	return avoided, n.repellers()
 }
 
-// mayBeEvictedBy reports whether a nominee is higher, or may reclaim from the newcomer. Of two teams' nominees only the
-// higher one repels, or each would keep the other from starting.
-func (n *newcomer) mayBeEvictedBy(nominee *Pod) bool {
-	mayReclaim := nominee.Queue != n.Queue && n.priority < criticalPriority && !n.isNominated
-	return mayReclaim || n.cluster.nomineePriority(nominee) > n.priority
+// givesWayTo reports whether a nominee repels the newcomer. One that could evict it does, and one that it could evict does not.
+// Between teams that is up to their claims, as in the line of [Cluster.Schedule].
+func (n *newcomer) givesWayTo(nominee *Pod) bool {
+	c, at := n.cluster, n.cluster.nomineePriority(nominee)
+	if nominee.Queue == n.Queue || c.yields(nominee, n.Pod, n.priority) {
+		return at > n.priority
+	}
+	if c.standingOf(n.Queue, n.priority) == reclaim.InQuota && c.standingOf(nominee.Queue, at) == reclaim.InQuota {
+		switch own, other := n.stage(), c.stageOfNominee(nominee); {
+		case own != other:
+			return other < own
+		case own != withStrictClaim && at != n.priority:
+			return at > n.priority
+		}
+	}
+	// The nominee has come first. But of two nominees only the higher one repels, or each would keep the other from starting.
+	return at > n.priority || !n.isNominated
 }
 
 // nominee returns a nominated pod with its node among those shown. It reports false for a member, and for one that will not start.
@@ -89,7 +96,7 @@ func (n *newcomer) repellers() (found []repeller) {
 	var spreads []*preparedSpread // siblings share these, because preparing one reads all nodes
 	for shared := range n.cluster.topology.ofNominees.thatMayMatch(n.Pod) {
 		for id := range shared.pods {
-			x, ok := n.nominee(id, n.mayBeEvictedBy)
+			x, ok := n.nominee(id, n.givesWayTo)
 			if !ok {
 				continue
 			}
