@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	mustWait = "it has to wait for pods that it may not evict"
-	tooLarge = "it would not fit even on empty nodes: "
+	mustWait      = "it has to wait for pods that it may not evict"
+	tooLarge      = "it would not fit even on empty nodes: "
+	needsCordoned = "it needs nodes that are unschedulable"
 )
 
 // Four full nodes of 8 GPUs and 32 cores stand in two zones.
@@ -62,7 +63,7 @@ func TestARefusalSaysWhy(t *testing.T) {
 		{func(s *platform) {
 			s.must(s.AddNode(&preemption.Node{Name: "large", Unschedulable: true, Allocatable: preemption.Resources{gpu: 16}}))
 			one(16, asItIs)(s)
-		}, "it needs nodes that are unschedulable"},
+		}, needsCordoned},
 
 		{gang(4, 8, anywhere, asItIs), mustWait},
 		{gang(5, 8, anywhere, asItIs), tooLarge + "it needs room for 5 pods, but gpu leaves room for 4"},
@@ -133,8 +134,6 @@ func TestARefusalIsRightAboutEmptyNodes(t *testing.T) {
 			n.Allocatable[gpu] = 2 + int64(w.seed+uint64(i))%int64(1+w.seed%7)
 		}
 		w.restart()
-		empty, err := preemption.NewCluster(preemption.ClusterState{Nodes: w.state.Nodes})
-		w.must(err)
 		w.judge = func(d *preemption.Decision) {
 			var group *preemption.PodGroup
 			for _, g := range w.cluster.State().PodGroups {
@@ -154,9 +153,11 @@ func TestARefusalIsRightAboutEmptyNodes(t *testing.T) {
 			if group != nil {
 				g.Within = group.Within
 			}
+			empty, err := preemption.NewCluster(preemption.ClusterState{Nodes: w.state.Nodes})
+			w.must(err)
 			r, err := new(preemption.Evaluator).PreemptGroup(w.Context(), empty, g, nil)
 			w.must(err)
-			fits, isTooLarge := r.Outcome == preemption.OutcomeFits, strings.HasPrefix(d.Refusal, tooLarge)
+			fits, isTooLarge := r.Outcome == preemption.OutcomeFits, strings.HasPrefix(d.Refusal, tooLarge) || d.Refusal == needsCordoned
 			if isTooLarge {
 				w.count["too large"]++
 			}
@@ -190,5 +191,48 @@ func TestARefusalNamesTheDepartmentThatCapsATeam(t *testing.T) {
 	s.add(inQueue("ads", sized(4, "new", 5, "")))
 	if s.play(time.Second); !strings.HasSuffix(s.refusal["new"], "queue sales is guaranteed 2 gpu and uses 0, and it requests 4") {
 		t.Errorf("got %q", s.refusal["new"])
+	}
+}
+
+// Two empty nodes share a zone, and that of a third, unschedulable node has none.
+func TestNobodyIsToldToWaitOnAnEmptyCluster(t *testing.T) {
+	const overLimit = "its team's limit is in the way: queue %s may use 4 gpu and uses 0, and it requests 8"
+	gang := func(size int, c *preemption.Constraints) func(*platform) {
+		return func(s *platform) {
+			like := inGroup("new", ofService("web", of("lab", "new", 0, 1, "")))
+			like.Constraints = c
+			s.job(like, size)
+		}
+	}
+	inAllNamespaces := apartFrom("web", "host")
+	inAllNamespaces.PodAntiAffinity[0].NamespaceSelector = new(preemption.Selector)
+	for _, tt := range []struct {
+		add  func(*platform)
+		want string
+	}{
+		{func(s *platform) { s.add(of(legacy, "new-0", 0, 8, "")) }, fmt.Sprintf(overLimit, legacy)},
+		{func(s *platform) { s.add(of("ads", "new-0", 2_000_000_000, 8, "")) }, fmt.Sprintf(overLimit, "ads")},
+		{gang(3, inAllNamespaces), tooLarge + "it needs room for 3 pods, but their anti-affinity leaves room for 2"},
+		{func(s *platform) {
+			gang(3, apartFrom("web", "host"))(s)
+			s.change("new-0", func(p *preemption.Pod) { p.Requests = nil })
+		}, tooLarge + "it needs room for 3 pods, but their anti-affinity leaves room for 2"},
+		{gang(2, spreadOverZones(1)), tooLarge + "its topology spread rules that out"},
+		{gang(1, &preemption.Constraints{PodAffinity: apartFrom("db", "zone").PodAntiAffinity}), tooLarge + "its pod affinity rules that out"},
+		{func(s *platform) {
+			s.job(inGroup("new", of("lab", "new", 0, 6, "")), 2)
+			s.add(inGroup("new", of("lab", "new-head", 0, 3, "")))
+		}, tooLarge + "the combination of its pods rules that out"},
+	} {
+		s := newPlatform(t, 0)
+		s.addNode("a", "open", preemption.Resources{gpu: 8})
+		s.addNode("b", "open", preemption.Resources{gpu: 8})
+		s.must(s.AddNode(&preemption.Node{Name: "c", Unschedulable: true, Labels: map[string]string{"zone": "closed"}, Allocatable: preemption.Resources{preemption.PodCount: 0}}))
+		limit := preemption.Resources{gpu: 4}
+		s.teams(&preemption.Queue{Name: legacy, ByPriority: true, Limit: limit}, &preemption.Queue{Name: "ads", Limit: limit}, team("lab", "", 0))
+		tt.add(s)
+		if s.play(time.Second); s.refusal["new-0"] != tt.want && !strings.HasPrefix(s.refusal["new-0"], tt.want+"; ") {
+			t.Errorf("got %q, want %q", s.refusal["new-0"], tt.want)
+		}
 	}
 }
