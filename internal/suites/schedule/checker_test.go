@@ -71,7 +71,7 @@ func (w *world) checkJobs() {
 }
 
 func (w *world) rackOf(node string) string {
-	return w.state.Nodes[slices.IndexFunc(w.state.Nodes, func(n *preemption.Node) bool { return n.Name == node })].Labels["rack"]
+	return w.node(node).Labels["rack"]
 }
 
 // checkRecords wants the decisions to have reported every change to the cluster.

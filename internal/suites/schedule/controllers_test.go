@@ -9,8 +9,9 @@ import (
 
 // controllers are what a lively world has beside its scheduler. They replace each victim at once, and restart jobs.
 type controllers struct {
-	replaced    map[string]bool            // the terminating pods that have a replacement
-	predecessor map[string]*preemption.Pod // by the name of a restarted job's pod
+	replaced     map[string]bool // the terminating pods that have a replacement
+	replacements int
+	predecessor  map[string]*preemption.Pod // by the name of a restarted job's pod
 	// behind is by how much the platform's clock is behind the scheduler's, when it reports a victim's date.
 	behind      time.Duration
 	keepsTurn   bool // a replacement keeps the old pod's Arrived
@@ -30,6 +31,9 @@ func (w *world) enliven() {
 	w.constrained, w.busyCycles = rng.IntN(3) > 0, 3+rng.IntN(20)
 	gpus, team := []int64{1, 1, 8}[rng.IntN(3)], w.teams[rng.IntN(len(w.teams))]
 	for i, n := range w.state.Nodes {
+		if n.Allocatable[gpu] == 0 || w.isVaried && !w.isWithinLimits(team, gpus) {
+			continue
+		}
 		w.add(&preemption.Pod{
 			Name: fmt.Sprint("s0-", i), UID: fmt.Sprint("s0-", i), NodeName: n.Name, Start: noon, Queue: team, GracePeriod: 20 * time.Second,
 			Requests: preemption.Resources{gpu: gpus, "memory": 1}, Owner: preemption.Owner{Kind: "ReplicaSet", Name: "s0"},
@@ -50,8 +54,9 @@ func (w *world) drawConstraints() *preemption.Constraints {
 
 func (w *world) replace(old *preemption.Pod) *preemption.Pod {
 	w.replaced[old.Name] = true
+	w.replacements++
 	p := old.Clone()
-	p.Name = fmt.Sprint("r", len(w.replaced), "-", p.Labels["index"])
+	p.Name = fmt.Sprint("r", w.replacements, "-", p.Labels["index"])
 	p.UID, p.NodeName, p.Start, p.Termination, p.TerminatesAt = p.Name, "", time.Time{}, preemption.NotTerminating, time.Time{}
 	if !w.keepsTurn {
 		p.Arrived = w.now

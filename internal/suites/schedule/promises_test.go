@@ -1,7 +1,6 @@
 package schedule_test
 
 import (
-	"cmp"
 	"slices"
 	"testing"
 	"time"
@@ -13,12 +12,17 @@ import (
 // These tests state what docs/scheduling.md promises over time. Their judges read only the platform's records.
 
 // inLivelyWorlds calls a test for each world. It fails if none of them has counted the situation that the promise is about.
+// Unless the test draws its own queues, each seed gives a plain world and a varied one.
 func inLivelyWorlds(t *testing.T, s scheduler, situation string, test func(*world)) map[string]int {
 	t.Parallel()
 	count := make(map[string]int)
 	s.isLively = true
 	for i := range uint64(size.Of(320, 4000)) {
-		test(newWorld(t, *firstSeed+i, s, count))
+		if test(newWorld(t, *firstSeed+i, s, count)); s.queues == nil {
+			varied := s
+			varied.isVaried = true
+			test(newWorld(t, *firstSeed+i, varied, count))
+		}
 	}
 	if t.Log(count); count[situation] == 0 {
 		t.Errorf("no world has %q, so the check is idle", situation)
@@ -28,15 +32,21 @@ func inLivelyWorlds(t *testing.T, s scheduler, situation string, test func(*worl
 
 func TestEvictionsEndIfNoNewWorkArrives(t *testing.T) {
 	inLivelyWorlds(t, scheduler{}, "victims", func(w *world) {
+		w.misreadsTime = w.isVaried && w.seed%4 == 0
 		if w.play(w.checkNodes); !w.evictionsEnd() {
 			w.Errorf("seed %d with %+v: the evictions never end: %v", w.seed, w.traits, w.log[len(w.log)-10:])
 		}
 	})
 }
 
-// evictionsEnd wants ten minutes without a victim. The slowest pod is stuck after nine.
+// evictionsEnd wants ten minutes without a victim, because the slowest pod is stuck after nine. In a varied world that takes
+// three minutes longer.
 func (w *world) evictionsEnd() bool {
-	for cycle, calm := 0, 0; calm < 60; cycle++ {
+	enough := 60
+	if w.isVaried {
+		enough += 18
+	}
+	for cycle, calm := 0, 0; calm < enough; cycle++ {
 		victims := w.count["victims"]
 		w.advance(false)
 		w.cycle()
@@ -54,13 +64,13 @@ func TestNobodyEvictsWhileVictimsOfThreeOfItsDecisionsAreStuck(t *testing.T) {
 		isStuck := func(p *preemption.Pod) bool {
 			return w.stored[p.Name] != nil && w.now.Sub(p.TerminatesAt) > 2*time.Minute+max(-w.behind, 0)
 		}
-		var decisions map[string][]*preemption.Decision // by group, or by name for a single pod
+		var decisions map[string][]*preemption.Decision // by job
 		var since *preemption.Cluster
 		w.judge = func(d *preemption.Decision) {
 			if since != w.cluster { // a restart forgets the count
 				decisions, since = make(map[string][]*preemption.Decision), w.cluster
 			}
-			job, stuck := cmp.Or(d.Pods[0].Group, d.Pods[0].Name), 0
+			job, stuck := jobOf(d.Pods[0]), 0
 			for _, earlier := range decisions[job] {
 				if slices.ContainsFunc(earlier.Stop, isStuck) {
 					stuck++
@@ -90,7 +100,8 @@ func TestARestartedJobEvictsNobodyIfItsOldPodsLeaveItEnough(t *testing.T) {
 		}
 		w.constrained = false // the judge knows only resources
 		w.judge = func(d *preemption.Decision) {
-			if !w.oldPodsLeaveEnough(d.Pods) {
+			unheld := slices.DeleteFunc(slices.Clone(d.Pods), func(p *preemption.Pod) bool { return p.NominatedNode != "" })
+			if !w.oldPodsLeaveEnough(d.Pods) || !w.isWithinLimits(d.Pods[0].Queue, requestOf(unheld, gpu)) {
 				return
 			}
 			if w.count["turns with enough room coming"]++; len(d.Stop) > 0 {

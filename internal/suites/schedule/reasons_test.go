@@ -236,3 +236,21 @@ func TestNobodyIsToldToWaitOnAnEmptyCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalNamesNoOtherTeam(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "refusals about another team", func(w *world) {
+		w.judge = func(d *preemption.Decision) {
+			if strings.Contains(d.Refusal, "another team") {
+				w.count["refusals about another team"]++
+			}
+			own := w.queue(d.Pods[0].Queue)
+			for _, q := range w.state.Queues {
+				if q != own && q.Name != own.Parent && strings.Contains(d.Refusal, "queue "+q.Name) {
+					w.Fatalf("seed %d: a pod of %s is told: %s", w.seed, own.Name, d.Refusal)
+				}
+			}
+		}
+		w.neverSkips, w.busyCycles = true, 6 // a refusal that others may share has no details
+		w.play(nil)
+	})
+}

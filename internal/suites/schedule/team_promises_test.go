@@ -1,6 +1,7 @@
 package schedule_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -163,4 +164,77 @@ func TestACycleHardlyEverStopsAPodThatItHasStarted(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The only exception is a pod that has had a claim, and has lost it to a higher teammate.
+func TestACycleStopsNoBorrowerAndNoByPriorityPodThatItHasStarted(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "victims", func(w *world) {
+		borrowedAtOnce := make(map[string]bool)
+		w.judge = func(d *preemption.Decision) {
+			for _, p := range d.Stop {
+				if p.Start.Equal(w.now) && (p.Queue == legacy || borrowedAtOnce[p.Name]) {
+					w.Errorf("seed %d: after %v, %v evict %s", w.seed, w.now.Sub(noon), d.Pods, p)
+				}
+			}
+		}
+		w.afterStoring = func(d *preemption.Decision) {
+			for _, p := range d.Start {
+				q := w.queue(p.Queue)
+				peers := w.gpusOf(func(o *preemption.Pod) bool {
+					return o.Queue == p.Queue && o.NodeName != "" && o.Priority >= p.Priority
+				})
+				borrowedAtOnce[p.Name] = q == nil || q.Parent == "" && p.Requests[gpu] > 0 && peers > q.Guarantee[gpu]
+			}
+		}
+		w.settings, w.constrained = 0, false
+		w.play(nil)
+	})
+}
+
+// isWithinLimits reports whether a team and its department can take so many more GPUs, beside their running and nominated pods.
+func (w *world) isWithinLimits(team string, more int64) bool {
+	for q := w.queue(team); q != nil; q = w.queue(q.Parent) {
+		use := w.gpusOf(func(p *preemption.Pod) bool {
+			return p.NodeName+p.NominatedNode != "" && (p.Queue == q.Name || w.queue(p.Queue).Parent == q.Name)
+		})
+		if limit, isLimited := q.Limit[gpu]; isLimited && use+more > limit {
+			return false
+		}
+	}
+	return true
+}
+
+// The platform refuses single requests, and reports that at once, later in the cycle or in a later one.
+func TestNoDecisionLeavesATeamAboveItsLimit(t *testing.T) {
+	inLivelyWorlds(t, scheduler{}, "stops taken back at the limit", func(w *world) {
+		var recent []*preemption.Decision
+		var since *preemption.Cluster
+		check := func() {
+			if i := slices.IndexFunc(w.teams, func(team string) bool { return !w.isWithinLimits(team, 0) }); i >= 0 {
+				w.Fatalf("seed %d with %+v: after %v, %s is above a limit", w.seed, w.traits, w.now.Sub(noon), w.teams[i])
+			}
+		}
+		w.afterStoring = func(d *preemption.Decision) {
+			if since != w.cluster { // a restart forgets the decisions
+				recent, since = nil, w.cluster
+			}
+			if check(); len(d.Start)+len(d.Stop) > 0 {
+				recent = append(recent, d)
+			}
+			if len(recent) == 0 || !w.oneIn(3) {
+				return
+			}
+			d = pick(w, recent[max(len(recent)-3, 0):]...)
+			p := pick(w, slices.Concat(d.Start, d.Stop)...)
+			if isLeaving(p) && !w.isWithinLimits(p.Queue, p.Requests[gpu]) {
+				w.count["stops taken back at the limit"]++
+			}
+			if err := w.undo(d, p); !errors.Is(err, preemption.ErrStale) {
+				w.must(err)
+			}
+			check()
+		}
+		w.behind = 0 // the platform's dates would differ from the cluster's
+		w.play(w.checkRecords)
+	})
 }

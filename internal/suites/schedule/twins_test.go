@@ -26,6 +26,10 @@ func TestSkippingChangesNoDecisionInALivelyWorld(t *testing.T) {
 	compare(t, scheduler{isLively: true}, scheduler{isLively: true, neverSkips: true})
 }
 
+func TestSkippingChangesNoDecisionInAVariedWorld(t *testing.T) {
+	compare(t, scheduler{isLively: true, isVaried: true}, scheduler{isLively: true, isVaried: true, neverSkips: true})
+}
+
 func TestARestartChangesNoDecision(t *testing.T) {
 	compare(t, scheduler{}, scheduler{restarts: true})
 }

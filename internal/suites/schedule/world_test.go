@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,11 +25,13 @@ type world struct {
 	traits
 	controllers
 
-	cluster *preemption.Cluster
+	cluster    *preemption.Cluster
+	clockError time.Duration // in this cycle
 	scheduler
-	log   []string // the changes of each cycle
-	count map[string]int
-	judge func(*preemption.Decision) // it may be nil, and sees each decision before that is stored
+	log          []string // the changes of each cycle
+	count        map[string]int
+	judge        func(*preemption.Decision) // it may be nil, and sees each decision before that is stored
+	afterStoring func(*preemption.Decision) // the same, but afterwards
 }
 
 type traits struct {
@@ -45,6 +48,10 @@ type scheduler struct {
 	undoes bool
 	// isLively gives the world its controllers, and more constraints.
 	isLively bool
+	// isVaried gives a lively world what variety_test.go draws.
+	isVaried bool
+	// misreadsTime tells some busy cycles a time that is up to an hour off.
+	misreadsTime bool
 	// queues replaces the drawn ones, and prioritize the drawn priority of each submitted pod. Both may be nil.
 	queues     func(*rand.Rand) []*preemption.Queue
 	prioritize func(*world, *preemption.Pod)
@@ -74,6 +81,9 @@ func newWorld(t *testing.T, seed uint64, s scheduler, count map[string]int) *wor
 		for _, team := range w.teams {
 			w.state.Queues = append(w.state.Queues, &preemption.Queue{Name: team, Guarantee: preemption.Resources{gpu: 8 * w.rng.Int64N(4)}})
 		}
+	}
+	if s.isVaried {
+		w.varyPlatform()
 	}
 	if s.queues != nil {
 		w.state.Queues, w.teams, w.settings = s.queues(w.rng), nil, 0
@@ -164,21 +174,26 @@ func (w *world) submit(job string) {
 	if rng.IntN(12) == 0 || w.isLively && rng.IntN(8) == 0 {
 		p.PreemptionPolicy = preemption.PreemptNever
 	}
-	isGang := rng.IntN(3) == 0
+	if p.Labels = make(map[string]string); w.isVaried {
+		w.varyJob(&p)
+	}
+	isGang, head := rng.IntN(3) == 0, ""
 	if isGang {
 		p.Group, p.Owner = job, preemption.Owner{Kind: "Job", Name: job}
-		g := &preemption.PodGroup{Name: job, DisruptionMode: preemption.DisruptAll, Within: []string{"", "rack"}[rng.IntN(2)]}
+		g := &preemption.PodGroup{Namespace: p.Namespace, Name: job, DisruptionMode: preemption.DisruptAll, Within: []string{"", "rack"}[rng.IntN(2)]}
 		if w.elastic {
 			g.MinCount = 2 * rng.IntN(2)
 		}
-		w.state.PodGroups = append(w.state.PodGroups, g)
-		w.must(w.cluster.SetPodGroup(g))
+		if w.isVaried {
+			head = w.varyGroup(g)
+		}
+		w.setGroup(g)
 	}
 	if w.isLively && !isGang && rng.IntN(3) == 0 {
 		p.Owner = preemption.Owner{Kind: "Job", Name: job}
 	}
 	switch {
-	case !w.constrained:
+	case !w.constrained || p.Constraints != nil:
 	case w.isLively && rng.IntN(2) == 0:
 		p.Constraints = w.drawConstraints()
 	case rng.IntN(4) == 0:
@@ -189,8 +204,10 @@ func (w *world) submit(job string) {
 	}
 	for i := range 2 + rng.IntN(3) {
 		member := p.Clone()
-		member.Name, member.Labels = fmt.Sprint(job, "-", i), map[string]string{"app": p.Owner.Name, "index": fmt.Sprint(i)}
-		member.UID = member.Name
+		member.Name, member.Labels["app"], member.Labels["index"] = fmt.Sprint(job, "-", i), p.Owner.Name, fmt.Sprint(i)
+		if member.UID = member.Name; i == 0 && head != "" {
+			member.Group, member.Requests = head, preemption.Resources{"memory": 1}
+		}
 		if !isGang && rng.IntN(3) == 0 {
 			member.Priority, member.Requests["memory"] = rng.Int32N(4), 1+rng.Int64N(8)
 		}
@@ -206,34 +223,55 @@ func (w *world) add(p *preemption.Pod) {
 	w.must(w.cluster.AddPod(p))
 }
 
+func (w *world) setGroup(g *preemption.PodGroup) {
+	w.state.PodGroups = append(w.state.PodGroups, g)
+	w.must(w.cluster.SetPodGroup(g))
+}
+
+func (w *world) remove(p *preemption.Pod) {
+	delete(w.stored, p.Name)
+	w.must(w.cluster.RemovePod(p.Namespace, p.Name))
+}
+
+// stop deletes a running pod, and returns it as it terminates.
+func (w *world) stop(p *preemption.Pod) *preemption.Pod {
+	p = deleted(p.Clone(), w.now.Add(p.GracePeriod))
+	w.stored[p.Name] = p
+	w.must(w.cluster.UpdatePod(p))
+	return p
+}
+
+// jobOf names a pod's gang, or else the pod.
+func jobOf(p *preemption.Pod) string { return cmp.Or(strings.TrimSuffix(p.Group, "-head"), p.Name) }
+
 // advance lets ten seconds pass. In a busy world, jobs are deleted meanwhile.
 func (w *world) advance(isBusy bool) {
 	w.now = w.now.Add(10 * time.Second)
-	isDeleted := make(map[string]bool) // by group, or by name for a single pod
+	isDeleted := make(map[string]bool) // by job
 	for _, p := range w.pods() {
-		job := p.Group
-		if job == "" {
-			job = p.Name
-		}
+		job := jobOf(p)
 		if _, known := isDeleted[job]; !known {
 			isDeleted[job] = isBusy && w.rng.IntN(25) == 0
 		}
 		switch {
 		case isLeaving(p) && !p.TerminatesAt.After(w.now) && !w.hanging[p.Name], isDeleted[job] && p.NodeName == "":
-			delete(w.stored, p.Name)
-			w.must(w.cluster.RemovePod("", p.Name))
+			w.remove(p)
 		case isDeleted[job] && !isLeaving(p):
-			p = p.Clone()
-			p.Termination, p.TerminatesAt = preemption.TerminatingOther, w.now.Add(p.GracePeriod)
-			w.stored[p.Name] = p
-			w.must(w.cluster.UpdatePod(p))
-			w.restartJobOf(p)
+			w.restartJobOf(w.stop(p))
 		}
+	}
+	if w.clockError = 0; isBusy && w.misreadsTime && w.oneIn(10) {
+		w.clockError = pick(w, -time.Hour, -5*time.Minute, 5*time.Minute, time.Hour)
+	}
+	if isBusy && w.isVaried {
+		w.upset()
 	}
 	w.replaceVictims()
 }
 
 func isLeaving(p *preemption.Pod) bool { return p.Termination != preemption.NotTerminating }
+
+func isRunning(p *preemption.Pod) bool { return p.NodeName != "" && !isLeaving(p) }
 
 // cycle reports whether anything has changed.
 func (w *world) cycle() bool {
@@ -241,7 +279,7 @@ func (w *world) cycle() bool {
 		w.restart()
 	}
 	var changes []string
-	for d, err := range w.cluster.Schedule(w.Context(), w.now, w.adjust) {
+	for d, err := range w.cluster.Schedule(w.Context(), w.now.Add(w.clockError), w.adjust) {
 		if w.must(err); w.judge != nil {
 			w.judge(d)
 		}
@@ -253,6 +291,9 @@ func (w *world) cycle() bool {
 		w.count["victims"] += len(d.Stop)
 		if isSkipped(d) {
 			w.count["skips"]++
+		}
+		if w.afterStoring != nil {
+			w.afterStoring(d)
 		}
 		if w.undoes {
 			w.interfere(d)
@@ -267,31 +308,31 @@ func (w *world) interfere(d *preemption.Decision) {
 	switch luck := w.rng.IntN(40); {
 	case luck < 4:
 		for _, p := range slices.Concat(d.Start, d.Stop) {
-			w.must(d.Undo(p))
-			undone := w.cluster.Pod("", p.Name).Clone()
-			if undone.NodeName == "" {
-				undone.NominatedNode = p.NodeName
-			}
-			w.stored[p.Name] = undone
+			w.must(w.undo(d, p))
 		}
 		if w.isLively && len(d.Start) > 0 && luck == 0 { // the start has failed because of the node
-			n := *w.cluster.Node(d.Start[0].NodeName)
-			n.Unschedulable = true
-			w.must(w.cluster.UpdateNode(&n))
+			w.setSchedulable(d.Start[0].NodeName, false)
 		}
 	case luck == 4:
-		n := *w.state.Nodes[w.rng.IntN(len(w.state.Nodes))]
-		n.Unschedulable = w.rng.IntN(3) == 0
-		w.must(w.cluster.UpdateNode(&n))
+		w.setSchedulable(pick(w, w.state.Nodes...).Name, !w.oneIn(3))
 	case luck == 5:
 		if i := slices.IndexFunc(w.pods(), func(p *preemption.Pod) bool { return p.NodeName != "" && p.Group == "" }); i >= 0 {
-			gone := w.pods()[i].Name
-			delete(w.stored, gone)
-			w.must(w.cluster.RemovePod("", gone))
+			w.remove(w.pods()[i])
 		}
 	case luck == 6 && len(w.state.Queues) > 0:
-		w.must(w.cluster.SetQueue(&preemption.Queue{Name: "ads", Guarantee: preemption.Resources{gpu: 8 * w.rng.Int64N(4)}}))
+		w.regrant("ads", 8*w.rng.Int64N(4))
 	}
+}
+
+// undo takes back a part of a decision, and stores what the comment of Undo says.
+func (w *world) undo(d *preemption.Decision, p *preemption.Pod) error {
+	if err := d.Undo(p); err != nil {
+		return err
+	}
+	for _, changed := range append(d.Nominated, w.cluster.Pod(p.Namespace, p.Name)) {
+		w.stored[changed.Name] = changed
+	}
+	return nil
 }
 
 // play runs a world that gets fuller and fuller, and calls afterCycle if that is not nil.
