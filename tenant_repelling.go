@@ -1,10 +1,9 @@
 package preemption
 
 import (
+	"context"
 	"slices"
 	"sync"
-
-	"example.com/preemption/internal/reclaim"
 )
 
 // The pod db avoids web, so it evicts the replica of web on node a. If the replacement then started on a, db would evict that
@@ -20,7 +19,7 @@ type newcomer struct {
 	members     []*Pod
 	isMember    func(*Pod) bool
 	isNominated bool
-	stage       func() stage
+	tenancy     func() *tenancy
 }
 
 // repellingNominees makes the cluster a [repellingView].
@@ -30,38 +29,41 @@ func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided counte
 		return nil, nil
 	}
 	n := &newcomer{Pod: p, cluster: c, shown: shown, priority: c.nomineePriority(p), members: []*Pod{p}, isMember: func(other *Pod) bool { return samePod(p, other) }}
-	job := Gang{Members: n.members}
 	if g != nil {
-		job, n.priority, n.members = *g, max(n.priority, g.Priority), g.Members
+		n.priority, n.members = max(n.priority, g.Priority), g.Members
 		n.isMember = func(other *Pod) bool {
 			return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, other) })
 		}
 	}
 	n.isNominated = c.nominationOf(n.members[0]) != ""
-	job.Priority, n.stage = n.priority, sync.OnceValue(func() stage { return (&claimJudge{cluster: c}).stageOf(&job) })
+	n.tenancy = sync.OnceValue(func() *tenancy { // as within a team, it does not matter whether the pod may preempt
+		return ruleSet{Evaluator: new(Evaluator)}.newTenancy(context.Background(), c, &Gang{Priority: n.priority, Policy: GangPreempts, Members: n.members})
+	})
 	if avoidsOthers {
-		avoided = n.nominees(n.givesWayTo)
+		avoided = n.nominees(func(nominee *Pod) bool { return n.mayAvoid(nominee) && n.givesWayTo(nominee) })
 	}
 	return avoided, n.repellers()
 }
 
-// givesWayTo reports whether a nominee repels the newcomer. One that could evict it does, and one that it could evict does not.
-// Between teams that is up to their claims, as in the line of [Cluster.Schedule].
+// mayAvoid reads only labels. It spares most decisions the judging of claims.
+func (n *newcomer) mayAvoid(nominee *Pod) bool {
+	return slices.ContainsFunc(n.constraints().PodAntiAffinity, func(t PodAffinityTerm) bool {
+		return t.Selector != nil && t.Selector.matches(nominee.Labels)
+	})
+}
+
+// givesWayTo reports whether a nominee repels the newcomer. A teammate has to be higher. A nominee of another team repels
+// unless it would also have to yield its room, because the newcomer could evict it.
 func (n *newcomer) givesWayTo(nominee *Pod) bool {
-	c, at := n.cluster, n.cluster.nomineePriority(nominee)
-	if nominee.Queue == n.Queue || c.yields(nominee, n.Pod, n.priority) {
-		return at > n.priority
+	c, isHigher := n.cluster, n.cluster.nomineePriority(nominee) > n.priority
+	if nominee.Queue == n.Queue {
+		return isHigher
 	}
-	if c.standingOf(n.Queue, n.priority) == reclaim.InQuota && c.standingOf(nominee.Queue, at) == reclaim.InQuota {
-		switch own, other := n.stage(), c.stageOfNominee(nominee); {
-		case own != other:
-			return other < own
-		case own != withStrictClaim && at != n.priority:
-			return at > n.priority
-		}
+	if n.tenancy().yields(nominee, n.Pod, n.priority) {
+		return false
 	}
-	// The nominee has come first. But of two nominees only the higher one repels, or each would keep the other from starting.
-	return at > n.priority || !n.isNominated
+	// Of two nominees, only one that is higher or has the better claim repels, or each would keep the other from starting.
+	return isHigher || !n.isNominated || c.hasBetterClaim(nominee, n.members[0])
 }
 
 // nominee returns a nominated pod with its node among those shown. It reports false for a member, and for one that will not start.

@@ -97,6 +97,9 @@ func (w *world) couldEvict(members []*preemption.Pod, nominee *preemption.Pod) b
 	if p.Queue == legacy {
 		return isHigher
 	}
+	if !isHigher && w.isGuaranteed(nominee) { // the rank rule does not yield for a nominee
+		return false
+	}
 	// Against a lower priority, the lower teammates do not count.
 	counted := slices.DeleteFunc(w.pods(), func(o *preemption.Pod) bool {
 		isWaitingBehind := o.NodeName+o.NominatedNode == "" && o.Priority <= p.Priority
@@ -128,9 +131,6 @@ func (w *world) hasFreeRoom(members []*preemption.Pod, repels func(nominee *pree
 			held := p.Clone()
 			if held.NodeName = p.NominatedNode; !repels(p) {
 				held.Labels, held.Constraints = nil, nil
-			}
-			if !repels(p) && p.Priority >= members[0].Priority && w.isGuaranteed(p) { // the rank rule leaves it its own node
-				held.Requests = w.node(held.NodeName).Allocatable
 			}
 			others = append(others, held)
 		}

@@ -150,7 +150,8 @@ func TestWhichNomineeOfAnotherTeamRepels(t *testing.T) {
 		"and a guaranteed pod, which has come later": {ads: 8, research: 8, priority: 1000},
 		"and a ByPriority pod, which cannot evict it": {research: 8, priority: 1000,
 			vary: func(s *platform, _, _ *preemption.Pod) { s.teams(&preemption.Queue{Name: "ads", ByPriority: true}) }},
-		"a borrower repels a lower borrower": {priority: 0},
+		"a borrower repels a higher borrower": {priority: 1000},
+		"and a lower one":                     {priority: 0},
 	} {
 		for _, key := range []string{"host", "zone"} {
 			t.Run(name+"/"+key, func(t *testing.T) {
@@ -198,4 +199,18 @@ func TestAnElasticNomineeRepelsByTheClaimOfItsMinimum(t *testing.T) {
 	s.change("web", func(p *preemption.Pod) { p.NodeSelector = map[string]string{"host": "small"} })
 	s.play(2 * time.Minute)
 	s.want(0, workers...)
+}
+
+// Ads is guaranteed two of its three replicas, which all avoid batch. Together its nominees are over the guarantee.
+func TestNomineesBeyondTheirGuaranteeStillRepelTheirVictim(t *testing.T) {
+	for _, lab := range []int64{0, 2} {
+		s, like := newPlatform(t, 1), ofService("web", of("ads", "web", 10, 2, ""))
+		s.teams(team("ads", "", 4), team("lab", "", lab))
+		s.addNode("m0", "0", preemption.Resources{gpu: 8})
+		s.add(ofService("batch", of("lab", "batch", 15-5*int32(lab), 2, "n0")), of("lab", "filler", 0, 2, "m0"))
+		s.replaces, like.Constraints = true, apartFrom("batch", "zone")
+		replicas := s.job(like, 3)
+		s.play(10 * time.Minute)
+		s.want(1, replicas...)
+	}
 }
