@@ -207,3 +207,21 @@ func TestADateThatLiesTooFarAheadCanBeCorrected(t *testing.T) {
 		})
 	}
 }
+
+// The scheduler's clock steps back by a second, so the victim's date lies a second too far ahead. The platform's clock lags.
+func TestACorrectedDateLeavesAVictimItsGracePeriod(t *testing.T) {
+	s, urgent := newPlatform(t, 0), sized(8, "urgent", 9, "")
+	for _, name := range []string{"n0", "n1"} {
+		s.addNode(name, "", preemption.Resources{gpu: 8})
+		low := sized(8, "low-"+name, 0, name)
+		low.GracePeriod = 5 * time.Minute
+		s.add(low)
+	}
+	s.add(urgent)
+	s.ends = func(p *preemption.Pod) bool { return s.now.Sub(noon) >= p.GracePeriod }
+	s.cycleAt(noon)
+	s.SetNow(noon.Add(-time.Second))
+	s.change(s.victims[0], func(p *preemption.Pod) { p.TerminatesAt = p.TerminatesAt.Add(-10 * time.Minute) })
+	s.play(6 * time.Minute)
+	s.want(1, urgent)
+}
