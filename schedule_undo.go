@@ -58,6 +58,10 @@ func (d *Decision) Undo(p *Pod) error {
 	if slices.Contains(d.undone, p) || isVictim && cause.decision != d.eviction {
 		return fmt.Errorf("preemption: undo: pod %s: %w: it was taken back already, and a later decision has chosen it again", p, ErrStale)
 	}
+	isCurrent := d.updates == c.updates
+	if !isCurrent {
+		d.allowed = jobKey{}
+	}
 	var charged []*PodDisruptionBudget
 	if p.Termination == NotTerminating {
 		was.NodeName, was.NominatedNode, was.Start = "", p.NodeName, time.Time{}
@@ -72,7 +76,11 @@ func (d *Decision) Undo(p *Pod) error {
 	for _, before := range charged {
 		err = errors.Join(err, c.refund(before, p))
 	}
-	return errors.Join(err, d.reportNominations(losers))
+	if !isCurrent || len(losers) > 0 {
+		err = errors.Join(err, d.reportNominations(losers))
+	}
+	d.updates = c.updates
+	return err
 }
 
 // checkLimits returns an error if a victim would take the running pods over a limit, and over what they used before the decision.
@@ -84,15 +92,21 @@ func (d *Decision) checkLimits(victim *Pod) error {
 		running.Termination = NotTerminating
 		return c.jobOf(&running)
 	}
+	job, stopping := jobOf(victim), []*Pod{victim}
+	if job == d.allowed {
+		return nil
+	}
+	if job.unit != (groupKey{}) && len(d.running) > 0 {
+		stopping = keep(d.Stop, func(p *Pod) bool { return jobOf(p) == job && c.isLeaving(c.pods.find(p.Namespace, p.Name)) })
+	}
 	for x, limit := range c.limitsOf(victim) {
-		job := jobOf(victim)
-		stopping := keep(d.Stop, func(p *Pod) bool { return jobOf(p) == job && c.isLeaving(c.pods.find(p.Namespace, p.Name)) })
 		running, _ := c.useOf(x)
 		if before, wasLimited := d.running[x]; wasLimited && saturated(running, requestOfAll(stopping, x.resource)) > max(limit, before) {
 			return fmt.Errorf("preemption: undo: pod %s: %w: other pods have started since, and %s would be over its limit of %s: "+
 				"repeat the request to stop it", victim, ErrStale, queueName(x.queue), x.resource)
 		}
 	}
+	d.allowed = job
 	return nil
 }
 
