@@ -218,7 +218,7 @@ func TestNobodyIsToldToWaitOnAnEmptyCluster(t *testing.T) {
 			s.change("new-0", func(p *preemption.Pod) { p.Requests = nil })
 		}, tooLarge + "it needs room for 3 pods, but their anti-affinity leaves room for 2"},
 		{gang(2, spreadOverZones(1)), tooLarge + "its topology spread rules that out"},
-		{gang(1, &preemption.Constraints{PodAffinity: apartFrom("db", "zone").PodAntiAffinity}), tooLarge + "its pod affinity rules that out"},
+		{gang(1, &preemption.Constraints{PodAffinity: apartFrom("db", "zone").PodAntiAffinity}), "its pod affinity cannot be met on an empty cluster"},
 		{func(s *platform) {
 			s.job(inGroup("new", of("lab", "new", 0, 6, "")), 2)
 			s.add(inGroup("new", of("lab", "new-head", 0, 3, "")))
