@@ -19,6 +19,8 @@ type applicant struct {
 	team  *teamLine
 	// hasUsedClaim says that the claimed members of an elastic job have had their turn, and wait for their room.
 	hasUsedClaim bool
+	started      []*Pod // the members that have started in its earlier turns
+	isHarmless   bool   // see [line.holdBack]
 
 	// These are set at its turn.
 	stage     stage
@@ -137,7 +139,11 @@ func (c *Cluster) pending(p *Pod) *Pod {
 
 // catchUp reads the applicant's pods and group again, because the caller's loop may have changed them. It reports false if a
 // pod is no longer pending, or has changed its group or priority. The next cycle then finds the right gang and turn.
+// The same goes for a start that has been taken back, because the other members might need that pod.
 func (a *applicant) catchUp(c *Cluster) bool {
+	if slices.ContainsFunc(a.started, func(p *Pod) bool { return c.pending(p) != nil }) {
+		return false
+	}
 	var now belonging
 	for i, p := range a.pods {
 		if p = c.pending(p); p == nil {

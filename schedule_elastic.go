@@ -52,7 +52,22 @@ func (s *scheduling) keepingToItsClaim(a *applicant, e Evaluator, whole ruling) 
 	if err != nil || r.placed() == 0 || len(r.Delete) > 0 { // these members may need the others, as for a spread
 		return whole, err
 	}
+	if a.gang.Within != "" {
+		return whole.startingOnly(r), nil
+	}
 	return ruling{GangResult: r, isPartial: true}, nil
+}
+
+// startingOnly is for a job that its first pod confines to one domain. Its further members are nominated, so that other teams
+// fill other domains first. A pod with a claim can still take their room.
+func (r ruling) startingOnly(part *GangResult) ruling {
+	if part.Outcome != OutcomeFits {
+		return r
+	}
+	if r.Ready, r.isPartial = part.Assignments, true; r.Outcome == OutcomeFits {
+		r.Outcome, r.Nomination = OutcomePreempt, SetNomination
+	}
+	return r
 }
 
 // stageOfSeats returns the stage that a job would have if it needed just these members. The others' nominations do not count.

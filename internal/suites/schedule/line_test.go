@@ -118,7 +118,101 @@ func TestAClaimPassesHigherTeammatesToComeBeforeAnotherTeam(t *testing.T) {
 	s, small := newPlatform(t, 1), of("ads", "small", 0, 2, "")
 	s.teams(team("ads", "", 2), team("lab", "", 0))
 	s.job(of("ads", "huge", 100, 16, ""), 2)
-	s.add(small, of("lab", "borrower", 50, 8, ""))
+	s.add(small, of("lab", "borrower", 500, 8, ""))
 	s.play(time.Minute)
 	s.want(0, small)
+}
+
+// The pod of lab comes after both higher teammates, so the small pod need not pass them.
+func TestAClaimPassesNoHigherTeammatesForALowerPodOfAnotherTeam(t *testing.T) {
+	s := newPlatform(t, 2)
+	s.teams(team("ads", "", 4), team("lab", "", 0))
+	high := s.job(of("ads", "high", 1000, 8, ""), 2)
+	s.add(of("ads", "small", 0, 2, ""), of("lab", "borrower", 5, 1, ""))
+	s.play(time.Minute)
+	s.want(0, high...)
+}
+
+// One node is free. The higher pod cannot use it, so the pod of legacy keeps its turn before a lower guaranteed one.
+func TestAHigherPodThatTakesNoRoomHoldsNoByPriorityPodBack(t *testing.T) {
+	for _, waits := range []bool{false, true} {
+		s, old, higher := newPlatform(t, 2), of(legacy, "old", 1000, 8, ""), on("n1", of("lab", "higher", 2000, 8, ""))
+		s.teams(&preemption.Queue{Name: legacy, ByPriority: true}, team("ads", "", 8), team("lab", "", 0))
+		if s.add(of("lab", "first", 2000, 8, "n1")); waits {
+			s.stop(s.Pod("", "first"))
+		}
+		s.add(higher)
+		s.play(time.Second)
+		s.add(old, of("ads", "low", 0, 8, ""))
+		s.play(time.Minute)
+		s.wantRunning(1, []*preemption.Pod{old})
+	}
+}
+
+// Both zones are empty, and each takes one team's pods.
+func TestOtherTeamsLeaveAnElasticJobItsZone(t *testing.T) {
+	for name, tt := range map[string]struct {
+		guarantee int64
+		priority  int32
+	}{"guaranteed pods": {24, 0}, "higher borrowers": {0, 1000}} {
+		s := newPlatform(t, 0)
+		for i := range 8 {
+			s.addNode(fmt.Sprint("n", i), fmt.Sprint(i/4), preemption.Resources{gpu: 8})
+		}
+		s.teams(team("ads", "", tt.guarantee), team("research", "", 8))
+		pods := slices.Concat(s.elasticJob(of("research", "worker", 1, 8, ""), 4, "zone"), s.job(of("ads", name, tt.priority, 8, ""), 3))
+		s.play(time.Second)
+		s.want(0, pods...)
+	}
+}
+
+// There is only one zone, so the guaranteed pods need the room of the further workers.
+func TestAClaimTakesTheRoomThatAnElasticJobHoldsInItsZone(t *testing.T) {
+	s := newPlatform(t, 0)
+	for i := range 4 {
+		s.addNode(fmt.Sprint("n", i), "only", preemption.Resources{gpu: 8})
+	}
+	s.teams(team("ads", "", 16), team("research", "", 8))
+	workers, tasks := s.elasticJob(of("research", "worker", 1, 8, ""), 4, "zone"), s.job(of("ads", "task", 0, 8, ""), 2)
+	s.play(time.Second)
+	s.want(0, tasks...)
+	s.wantRunning(2, workers)
+}
+
+// withLauncher adds an elastic job that is guaranteed its launcher and one worker. Another team has a guaranteed task.
+func (s *platform) withLauncher(workers int, within string) []*preemption.Pod {
+	s.teams(team("ads", "", 8), team("research", "", 8))
+	job := s.elasticJob(of("research", "train", 100, 8, ""), 1+workers, within)
+	s.change("train-0", func(p *preemption.Pod) { p.Required, p.Requests = true, nil })
+	s.add(of("ads", "task", 0, 8, ""))
+	return job
+}
+
+// The launcher would rather go to the node without GPUs, which is in another zone.
+func TestTheFirstPodsOfAnElasticJobStayInItsZone(t *testing.T) {
+	s := newPlatform(t, 0)
+	for i := range 3 {
+		s.addNode(fmt.Sprint("n", i), "gpu", preemption.Resources{gpu: 8})
+	}
+	s.addNode("plain", "plain", preemption.Resources{preemption.CPU: 8})
+	job := s.withLauncher(2, "zone")
+	s.play(time.Second)
+	if s.want(0, job...); slices.Contains(s.nodesOf(job...), "plain") {
+		t.Errorf("it runs on %v", s.nodesOf(job...))
+	}
+}
+
+func TestNoFurtherWorkerStartsAfterItsLauncherWasTakenBack(t *testing.T) {
+	s := newPlatform(t, 6)
+	job := s.withLauncher(4, "")
+	for d, err := range s.Schedule(t.Context(), s.now, nil) {
+		if s.must(err); d.Pods[0].Required {
+			for _, p := range d.Start {
+				s.must(d.Undo(p))
+			}
+		}
+	}
+	s.wantRunning(0, job)
+	s.play(time.Second)
+	s.want(0, job...)
 }
