@@ -166,24 +166,27 @@ func TestACycleHardlyEverStopsAPodThatItHasStarted(t *testing.T) {
 	}
 }
 
-// The only exception is a pod that has had a claim, and has lost it to a higher teammate.
+// That holds unless a decision in between has freed room or quota, which can give a pod that had no chance a new one.
 func TestACycleStopsNoBorrowerAndNoByPriorityPodThatItHasStarted(t *testing.T) {
 	inLivelyWorlds(t, scheduler{}, "victims", func(w *world) {
-		borrowedAtOnce := make(map[string]bool)
+		wasExposed := make(map[string]bool) // the pods that have started without a guarantee, since anything was last freed
 		w.judge = func(d *preemption.Decision) {
 			for _, p := range d.Stop {
-				if p.Start.Equal(w.now) && (p.Queue == legacy || borrowedAtOnce[p.Name]) {
+				if p.Start.Equal(w.now) && wasExposed[p.Name] {
 					w.Errorf("seed %d: after %v, %v evict %s", w.seed, w.now.Sub(noon), d.Pods, p)
 				}
 			}
 		}
 		w.afterStoring = func(d *preemption.Decision) {
+			if len(d.Stop) > 0 || slices.ContainsFunc(d.Nominated, func(p *preemption.Pod) bool { return p.NominatedNode == "" }) {
+				clear(wasExposed)
+			}
 			for _, p := range d.Start {
 				q := w.queue(p.Queue)
 				peers := w.gpusOf(func(o *preemption.Pod) bool {
 					return o.Queue == p.Queue && o.NodeName != "" && o.Priority >= p.Priority
 				})
-				borrowedAtOnce[p.Name] = q == nil || q.Parent == "" && p.Requests[gpu] > 0 && peers > q.Guarantee[gpu]
+				wasExposed[p.Name] = q == nil || q.ByPriority || q.Parent == "" && p.Requests[gpu] > 0 && peers > q.Guarantee[gpu]
 			}
 		}
 		w.settings, w.constrained = 0, false
