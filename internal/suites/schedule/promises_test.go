@@ -131,7 +131,7 @@ func (w *world) oldPodsLeaveEnough(pods []*preemption.Pod) bool {
 				gpus, memory, isUsed = gpus-p.Requests[gpu], memory-p.Requests["memory"], isUsed || own[p.Name]
 			}
 		}
-		return isUsed && (gpus < 0 || memory < 0)
+		return isUsed && (n.Unschedulable || gpus < 0 || memory < 0)
 	})
 }
 
