@@ -8,7 +8,7 @@ import (
 )
 
 // A team may use 8 GPUs, and an urgent pod has evicted a teammate of 8 for that quota. If the victim runs again, the two have 16.
-// The limit rule would take that for a lowered limit, and let both run. So this file keeps the limits when an eviction is taken back.
+// The limit rule would take that for a lowered limit, and let both run. So this file keeps the limits when an eviction does not happen.
 
 // A queueResource is one resource of one queue.
 type queueResource struct{ queue, resource string }
@@ -36,6 +36,20 @@ func (c *Cluster) useOf(x queueResource) (running, nominated int64) {
 	q, r := c.queueIndexOf(x.queue), slices.Index(c.queues.usage.Resources(), x.resource)
 	nominated = c.queues.nominated.Use(q, r)
 	return c.queues.usage.Use(q, r) - nominated, nominated
+}
+
+// wouldExceedALimit reports whether some pending pods of one queue would take it over a limit if they were nominated.
+func (c *Cluster) wouldExceedALimit(pods []*Pod) bool {
+	added, checked := keep(pods, func(p *Pod) bool { return c.nominationOf(p) == "" }), make(map[queueResource]bool)
+	for _, p := range added {
+		for x, limit := range c.limitsOf(p) {
+			if !checked[x] && saturated(saturated(c.useOf(x)), requestOfAll(added, x.resource)) > limit {
+				return true
+			}
+			checked[x] = true
+		}
+	}
+	return false
 }
 
 // giveQuotaBack follows the update by which a victim runs again. It takes nominations away until the victim's limits hold, and returns

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 )
@@ -145,4 +146,15 @@ func TestUndoUnderALoweredLimitCostsOnlyThePreemptorItsNomination(t *testing.T) 
 		t.Errorf("the nominations are %v, want %v", got, want)
 	}
 	s.wantUse(16)
+}
+
+// The gang's evicted pod is still stopping, so its replacement only holds room. It needs the quota of low, which still runs.
+func TestAGangThatOnlyHoldsRoomTakesNoQuotaThatItHasNotFreed(t *testing.T) {
+	s, old := atItsLimit(t), inGroup("job", deleted(of("ads", "old", 9, 8, "n1"), noon.Add(30*time.Second)))
+	next := s.job(inGroup("job", of("ads", "new", 9, 8, "")), 1)
+	old.Termination = preemption.TerminatingByPreemption
+	s.add(old)
+	s.play(2 * time.Minute)
+	s.want(1, next...)
+	s.wantUse(8)
 }
