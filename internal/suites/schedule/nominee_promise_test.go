@@ -25,10 +25,13 @@ func TestANomineeKeepsOutOnlyPodsThatCouldNotEvictIt(t *testing.T) {
 			if !w.hasFreeRoom(members, couldNotEvict) {
 				return
 			}
-			if !w.hasFreeRoom(members, always) {
+			wouldRepel := !w.hasFreeRoom(members, always)
+			if wouldRepel {
 				w.count["starts where a nominee would repel"]++
 			}
 			mayWait := w.now.Sub(members[0].Arrived) <= 70*time.Second || w.predecessor[members[0].Name] != nil
+			// An elastic job may wait for the room of more workers, although its minimum would fit. No nominee is the cause of that.
+			mayWait = mayWait || w.groupOf(members[0]).MinCount > 0 && !wouldRepel
 			if d.Refusal != "" || len(d.Start) == 0 && !mayWait {
 				w.Errorf("seed %d with %+v: after %v, %v stay pending beside free room: %s", w.seed, w.traits, w.now.Sub(noon), d.Pods, d.Refusal)
 			}

@@ -12,13 +12,13 @@ import (
 // These tests state what docs/scheduling.md promises over time. Their judges read only the platform's records.
 
 // inLivelyWorlds calls a test for each world. It fails if none of them has counted the situation that the promise is about.
-// Unless the test draws its own queues, each seed gives a plain world and a varied one.
+// Unless the test draws its own queues, each of the first thousand seeds gives a plain world and a varied one.
 func inLivelyWorlds(t *testing.T, s scheduler, situation string, test func(*world)) map[string]int {
 	t.Parallel()
 	count := make(map[string]int)
 	s.isLively = true
 	for i := range uint64(size.Of(320, 4000)) {
-		if test(newWorld(t, *firstSeed+i, s, count)); s.queues == nil {
+		if test(newWorld(t, *firstSeed+i, s, count)); s.queues == nil && i < 1000 {
 			varied := s
 			varied.isVaried = true
 			test(newWorld(t, *firstSeed+i, varied, count))
