@@ -1,9 +1,15 @@
 package preemption
 
-import "maps"
+import (
+	"iter"
+	"maps"
+	"slices"
+	"strconv"
 
-// This file remembers for whom each victim was evicted, until the victim is gone or runs again. It is the one thing that
-// [Cluster.State] leaves out.
+	"example.com/preemption/internal/evictedfor"
+)
+
+// This file writes [Pod.EvictedFor], and finds the victims of a pod or gang by it.
 
 // A jobKey stands for an atomic group, or else for one pod.
 type jobKey struct {
@@ -19,66 +25,150 @@ func (c *Cluster) jobOf(p *Pod) jobKey {
 	return jobKey{pod: objectKey{p.Namespace, p.Name}, uid: p.UID}
 }
 
-type evictionLog struct {
-	causes    map[int32]evictionCause // by victim
-	victimsOf map[jobKey]idSet
-	decisions uint64 // how many have evicted so far
+// asPreemptor goes by the pod even in a gang, because a group's name outlives a run of its job.
+func (p *Pod) asPreemptor() evictedfor.Preemptor {
+	return evictedfor.PreemptorNamed(p.Namespace, p.Name, p.UID)
 }
 
-type evictionCause struct {
-	preemptor jobKey
-	decision  uint64
-}
-
-func newEvictionLog() evictionLog {
-	return evictionLog{causes: make(map[int32]evictionCause), victimsOf: make(map[jobKey]idSet)}
-}
-
-func (l evictionLog) clone() evictionLog {
-	return evictionLog{maps.Clone(l.causes), cloneValues(l.victimsOf, maps.Clone), l.decisions}
-}
-
-// add records the victims of one decision.
-func (l *evictionLog) add(preemptor jobKey, victims []int32) {
-	l.decisions++
-	if l.victimsOf[preemptor] == nil {
-		l.victimsOf[preemptor] = make(idSet)
-	}
+// nameDecision returns the EvictedFor of some victims. A preemptor can evict the same pods twice only if they have run again in
+// between. Counting those events, and not the decisions, gives a rebuilt cluster the values of one that was kept.
+func (c *Cluster) nameDecision(preemptor *Pod, victims []int32) string {
+	details := []string{strconv.FormatInt(startOf(c.now), 10), strconv.FormatUint(c.evictionsTakenBack, 10)}
 	for _, id := range victims {
-		l.causes[id], l.victimsOf[preemptor][id] = evictionCause{preemptor, l.decisions}, struct{}{}
+		p := c.pods.at(id).pod
+		details = append(details, p.Namespace, p.Name, p.UID)
 	}
+	return preemptor.asPreemptor().Decision(details...)
 }
 
-func (l *evictionLog) remove(id int32) {
-	cause, known := l.causes[id]
-	if !known {
+// A victimIndex has the evicted pods that name a preemptor.
+type victimIndex struct {
+	preemptorOf map[int32]evictedfor.Preemptor // as they were entered, because a caller may change a pod in place
+	victimsOf   map[evictedfor.Preemptor]idSet
+}
+
+func newVictimIndex() victimIndex {
+	return victimIndex{make(map[int32]evictedfor.Preemptor), make(map[evictedfor.Preemptor]idSet)}
+}
+
+func (x victimIndex) clone() victimIndex {
+	return victimIndex{maps.Clone(x.preemptorOf), cloneValues(x.victimsOf, maps.Clone)}
+}
+
+func (x victimIndex) add(id int32, victim *Pod) {
+	preemptor, isNamed := evictedfor.PreemptorOf(victim.EvictedFor)
+	if !isNamed {
 		return
 	}
-	delete(l.causes, id)
-	if delete(l.victimsOf[cause.preemptor], id); len(l.victimsOf[cause.preemptor]) == 0 {
-		delete(l.victimsOf, cause.preemptor)
+	if x.victimsOf[preemptor] == nil {
+		x.victimsOf[preemptor] = make(idSet)
+	}
+	x.preemptorOf[id], x.victimsOf[preemptor][id] = preemptor, struct{}{}
+}
+
+func (x victimIndex) remove(id int32) {
+	preemptor, isNamed := x.preemptorOf[id]
+	if !isNamed {
+		return
+	}
+	delete(x.preemptorOf, id)
+	if delete(x.victimsOf[preemptor], id); len(x.victimsOf[preemptor]) == 0 {
+		delete(x.victimsOf, preemptor)
 	}
 }
 
-// victimsByDecision returns the victims of a pod or gang that are still terminating.
-func (c *Cluster) victimsByDecision(members []*Pod) map[uint64][]int32 {
-	if len(c.evictions.causes) == 0 {
-		return nil
-	}
-	var victims map[uint64][]int32
-	var previous jobKey
+// hasVictims reports whether pods that were evicted for one of these are still terminating.
+func (c *Cluster) hasVictims(preemptors []*Pod) bool {
+	return len(c.byPreemptor.victimsOf) > 0 &&
+		slices.ContainsFunc(preemptors, func(p *Pod) bool { return c.byPreemptor.victimsOf[p.asPreemptor()] != nil })
+}
+
+// withStartedMembers adds the running pods of a gang's groups. The member that a decision names may have started before the others.
+func (c *Cluster) withStartedMembers(members []*Pod) []*Pod {
+	all, seen := slices.Clip(members), make(map[objectKey]bool)
 	for _, m := range members {
-		job := c.jobOf(m)
-		if job == previous || len(c.evictions.victimsOf[job]) == 0 {
+		group := objectKey{m.Namespace, m.Group}
+		if m.Group == "" || seen[group] {
 			continue
 		}
-		if previous = job; victims == nil {
-			victims = make(map[uint64][]int32)
+		if seen[group] = true; c.jobOf(m).unit == (groupKey{}) {
+			continue
 		}
-		for id := range c.evictions.victimsOf[job] {
-			decision := c.evictions.causes[id].decision
-			victims[decision] = append(victims[decision], id)
+		for _, id := range c.inGroup[group] {
+			if c.isRunning(id) {
+				all = append(all, c.pods.at(id).pod)
+			}
 		}
 	}
-	return victims
+	return all
+}
+
+// decisionsFor returns the decisions that were made for any of these pods.
+func (c *Cluster) decisionsFor(isStuck func(*Pod, *Node) bool, preemptors ...*Pod) (decisions evictedfor.Decisions) {
+	for _, p := range preemptors {
+		for id := range c.byPreemptor.victimsOf[p.asPreemptor()] {
+			if decisions == nil {
+				decisions = make(evictedfor.Decisions)
+			}
+			victim := c.pods.at(id).pod
+			decisions.Add(victim.EvictedFor, isStuck(victim, c.slotOf(id).node))
+		}
+	}
+	return decisions
+}
+
+// hasUsedUpItsDecisions reports whether a pod or gang evicts nobody more, because too many victims are stuck.
+func (c *Cluster) hasUsedUpItsDecisions(members []*Pod, isStuck func(*Pod, *Node) bool) bool {
+	if len(c.byPreemptor.victimsOf) == 0 || len(members) == 0 {
+		return false
+	}
+	own := c.withStartedMembers(members)
+	return c.decisionsFor(isStuck, own...).AreUsedUp(func(yield func(evictedfor.Decisions) bool) {
+		isOwn := (&Gang{Members: own}).membership()
+		for p := range c.pendingPodsAndReplicasBeside(members[0]) {
+			if !isOwn(p) && sharesDecisions(p, members[0]) && !yield(c.decisionsFor(isStuck, p)) {
+				return
+			}
+		}
+	})
+}
+
+// pendingPodsAndReplicasBeside yields those of a pod's workload, in any order.
+func (c *Cluster) pendingPodsAndReplicasBeside(p *Pod) iter.Seq[*Pod] {
+	return func(yield func(*Pod) bool) {
+		w, _ := workloadOf(p)
+		for id, x := range c.absent.pods {
+			if x.workload == w && x.count.pending > 0 && !yield(c.pods.at(id).pod) {
+				return
+			}
+		}
+		for _, r := range c.replicasOf(w) {
+			if !yield(c.pods.at(r.id).pod) {
+				return
+			}
+		}
+	}
+}
+
+// sharesDecisions reports whether a pod's further decisions count against another pod of its workload. Those of a replica do. Those
+// of a job's pod do only while it is pending and in the same group or none, so that an earlier run does not strand a later one.
+func sharesDecisions(p, with *Pod) bool {
+	w, owned := workloadOf(p)
+	other, _ := workloadOf(with)
+	return owned && w == other && p.Termination == NotTerminating && (isReplica(p) || p.NodeName == "" && p.Group == with.Group)
+}
+
+// jobThatEvicted returns the nominated pod or gang for which a victim was evicted, or zero if there is none.
+func (c *Cluster) jobThatEvicted(victim *Pod) jobKey {
+	preemptor, isNamed := evictedfor.PreemptorOf(victim.EvictedFor)
+	var nominees []*Pod
+	for id := range c.nominations {
+		nominees = append(nominees, c.pods.at(id).pod)
+	}
+	for _, p := range c.withStartedMembers(nominees) {
+		if isNamed && p.asPreemptor() == preemptor {
+			return c.jobOf(p)
+		}
+	}
+	return jobKey{}
 }

@@ -55,13 +55,13 @@ func (c *Cluster) wouldExceedALimit(pods []*Pod) bool {
 // giveQuotaBack follows the update by which a victim runs again. It takes nominations away until the victim's limits hold, and returns
 // their pods. The preemptor goes first, and then the least important nominee. Under a lowered limit only the preemptor goes,
 // because the others have victims of their own.
-func (c *Cluster) giveQuotaBack(victim *Pod, preemptor jobKey) (losers []*Pod) {
+func (c *Cluster) giveQuotaBack(victim, asEvicted *Pod) (losers []*Pod) {
 	for x, limit := range c.limitsOf(victim) {
 		isOver := func() bool { return saturated(c.useOf(x)) > limit }
 		if !isOver() {
 			continue
 		}
-		nominees := c.nomineesUsing(x)
+		nominees, preemptor := c.nomineesUsing(x), c.jobThatEvicted(asEvicted)
 		inTurn := keep(nominees, func(p *Pod) bool { return c.jobOf(p) == preemptor })
 		if running, _ := c.useOf(x); running <= limit {
 			inTurn = append(inTurn, nominees...)

@@ -96,7 +96,7 @@ func (c *Cluster) standsApart(a *applicant) bool {
 	if a.unit.kind == KindCompositePodGroup && (!c.follows(ownGroupIsSpared) || c.ownGroups(a.pods...) != nil) {
 		return true
 	}
-	return len(c.victimsByDecision(a.pods)) > 0 || slices.ContainsFunc(a.pods, func(p *Pod) bool {
+	return c.hasVictims(a.pods) || slices.ContainsFunc(a.pods, func(p *Pod) bool {
 		return p.Queue != a.pods[0].Queue || len(c.nominations) > 0 && c.nominationOf(p) != ""
 	})
 }

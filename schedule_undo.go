@@ -54,8 +54,7 @@ func (d *Decision) Undo(p *Pod) error {
 	if was.NodeName != p.NodeName || was.Termination != p.Termination {
 		return fmt.Errorf("preemption: undo: pod %s: %w: its node or its termination has changed", p, ErrStale)
 	}
-	cause, isVictim := c.evictions.causes[c.pods.find(p.Namespace, p.Name)]
-	if slices.Contains(d.undone, p) || isVictim && cause.decision != d.eviction {
+	if slices.Contains(d.undone, p) || p.Termination != NotTerminating && was.EvictedFor != p.EvictedFor {
 		return fmt.Errorf("preemption: undo: pod %s: %w: it was taken back already, and a later decision has chosen it again", p, ErrStale)
 	}
 	isCurrent := d.updates == c.updates
@@ -69,7 +68,7 @@ func (d *Decision) Undo(p *Pod) error {
 		if err := d.checkLimits(p); err != nil {
 			return err
 		}
-		was.Termination, was.TerminatesAt, charged = NotTerminating, time.Time{}, d.charged
+		was.Termination, was.TerminatesAt, was.EvictedFor, charged = NotTerminating, time.Time{}, "", d.charged
 	}
 	d.undone = append(d.undone, p)
 	losers, err := c.updatePod(&was)

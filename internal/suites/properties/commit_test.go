@@ -33,7 +33,7 @@ func TestCommitProperty(t *testing.T) {
 		if err := k.Commit(r); err != nil {
 			t.Fatalf("commit: %v", err)
 		}
-		sameCluster(t, "committed", newCluster(t, committed(s.ClusterState, r)), k, s)
+		sameCluster(t, "committed", newCluster(t, withDecision(t, committed(s.ClusterState, r), r.Delete, k)), k, s)
 		sameCluster(t, "original", newCluster(t, s.ClusterState), c, s)
 		if diff := cmp.Diff(before, c.State()); diff != "" {
 			t.Fatalf("state of the original (-before +after):\n%s", diff)
@@ -87,7 +87,7 @@ func TestCommitGroupProperty(t *testing.T) {
 				want = nominatedIn(want, a.Pod, "")
 			}
 		}
-		sameCluster(t, "committed", newCluster(t, want), c, s)
+		sameCluster(t, "committed", newCluster(t, withDecision(t, want, r.Delete, c)), c, s)
 		if len(r.Delete) > 0 {
 			if err := c.CommitGroup(r); !errors.Is(err, preemption.ErrStale) {
 				t.Fatalf("the same victims a second time: %v", err)
@@ -97,6 +97,17 @@ func TestCommitGroupProperty(t *testing.T) {
 	for _, o := range []preemption.Outcome{preemption.OutcomePreempt, preemption.OutcomeFits, preemption.OutcomeUnhelpful} {
 		wantSeen(t, outcomes[o] > 0, "no decision of outcome %v", o)
 	}
+}
+
+// withDecision gives all victims the EvictedFor that the cluster has chosen for the first. That value is opaque, but not empty.
+func withDecision(t *rapid.T, s preemption.ClusterState, victims []*preemption.Pod, c *preemption.Cluster) preemption.ClusterState {
+	for _, p := range victims {
+		marked := s.Pods[indexOf(s.Pods, p.String())] // it is a copy already
+		if marked.EvictedFor = c.Pod(victims[0].Namespace, victims[0].Name).EvictedFor; marked.EvictedFor == "" {
+			t.Fatalf("victim %s does not say for whom it was evicted", p)
+		}
+	}
+	return s
 }
 
 // committed is the state after a decision, written down.

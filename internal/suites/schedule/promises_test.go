@@ -64,12 +64,8 @@ func TestNobodyEvictsWhileVictimsOfThreeOfItsDecisionsAreStuck(t *testing.T) {
 		isStuck := func(p *preemption.Pod) bool {
 			return w.stored[p.Name] != nil && w.now.Sub(p.TerminatesAt) > 2*time.Minute+max(-w.behind, 0)
 		}
-		var decisions map[string][]*preemption.Decision // by job
-		var since *preemption.Cluster
+		decisions := make(map[string][]*preemption.Decision) // by job; they count across restarts too
 		w.judge = func(d *preemption.Decision) {
-			if since != w.cluster { // a restart forgets the count
-				decisions, since = make(map[string][]*preemption.Decision), w.cluster
-			}
 			job, stuck := jobOf(d.Pods[0]), 0
 			for _, earlier := range decisions[job] {
 				if slices.ContainsFunc(earlier.Stop, isStuck) {
