@@ -34,7 +34,7 @@ func (r *round) remainders(ctx context.Context) (rounds []*round) {
 		}
 		r.d.siblings.recent.add(rest)
 		next := r.d.newRound(r.guard, nil, rest, reservation)
-		next.candidate, next.preemptor = r.candidate, r.preemptor
+		next.candidate, next.preemptor, next.evictedFor = r.candidate, r.preemptor, r.evictedFor
 		rounds = append(rounds, next)
 	}
 	return rounds

@@ -158,7 +158,7 @@ func (r *round) notServed(ctx context.Context, err error) bool {
 }
 
 func (r *round) markAndDelete(ctx context.Context, pod *v1.Pod, underBudget bool) (err error) {
-	if !ledger.Preempted(pod) {
+	if !ledger.Preempted(pod) || evictedFor(pod) != r.evictedFor { // a leader may have ended between its two requests
 		marking, release := untilAnswered(ctx)
 		defer release()
 		if pod, err = r.setCondition(marking, r.d.podsOnce(pod.Namespace), pod, pod.ResourceVersion, v1.ConditionTrue); err != nil {
@@ -228,7 +228,7 @@ func (r *round) setCondition(ctx context.Context, pods corev1.PodInterface, pod 
 	}{metav1.ObjectMeta{UID: pod.UID, ResourceVersion: version}, conditions{[]v1.PodCondition{{
 		Type: v1.DisruptionTarget, Status: status, Reason: v1.PodReasonPreemptionByScheduler, LastTransitionTime: metav1.Now(),
 		ObservedGeneration: podutil.CalculatePodConditionObservedGeneration(&pod.Status, pod.Generation, v1.DisruptionTarget),
-		Message:            fmt.Sprintf("%s: preempting to accommodate a higher priority %s", r.preemptor.SchedulerName(), r.preemptor.Type()),
+		Message:            fmt.Sprintf("%s: preempting to accommodate a higher priority %s", r.signed().SchedulerName(), r.preemptor.Type()),
 	}}}})
 	if err != nil {
 		return nil, err

@@ -65,6 +65,7 @@ func (r *round) carryOut(ctx context.Context) error {
 	}
 	r.open, r.known = r.openNodes(), r.knownPods()
 	r.makeRoom()
+	r.nameDecision()
 	r.running.Store(true)
 	r.owner.begin(r)
 	r.owner.lookAgainAt(time.Now().Add(recheck))

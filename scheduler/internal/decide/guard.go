@@ -36,6 +36,7 @@ type guard struct {
 	passedOver     map[types.UID]time.Time // until when, for victims whose eviction keeps being denied
 	failing        sets.Set[types.UID]     // those, and the victims whose eviction keeps failing otherwise
 	stuck          map[types.UID]*v1.Pod   // for each pod that is not expected to stop: itself, or the stuck victim on its node
+	hasStopped     bool                    // the preemptor evicts nobody more, so every running pod is among those
 
 	// These are set for a resumed decision.
 	gone   []*v1.Pod           // the pods that it takes as gone
@@ -90,7 +91,8 @@ func redacted(accept acceptFunc, namespace string) acceptFunc {
 func (g *guard) again() *guard {
 	return &guard{d: g.d, namespace: g.namespace, priority: g.priority, now: g.now, budgetPolicy: g.budgetPolicy,
 		budgets: g.budgets, accept: g.accept, orders: g.orders, customOrders: g.customOrders, passedOver: g.passedOver,
-		failing: g.failing, stuck: g.stuck, gone: g.gone, hidden: g.hidden, wanted: g.wanted, runTimeEnds: map[string]time.Time{}}
+		failing: g.failing, stuck: g.stuck, hasStopped: g.hasStopped, gone: g.gone, hidden: g.hidden, wanted: g.wanted,
+		runTimeEnds: map[string]time.Time{}}
 }
 
 // configure applies the policy to the library's evaluator. The map that it

@@ -35,6 +35,7 @@ func (d *Decider) retry(ctx context.Context) {
 		d.cleared.forgetOlder(recent.Period)
 		d.refills.forgetOlder(refillMemory)
 		d.siblings.requests.prune(d.exists)
+		d.leavingVictims() // it forgets the others
 		d.findCrowd()
 		batch := d.siblings.takeBatch()
 		if len(batch) > 0 {

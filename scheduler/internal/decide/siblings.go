@@ -16,6 +16,7 @@ type siblings struct {
 	mu          sync.Mutex
 	deciders    []*Decider
 	requests    requests
+	chosen      chosenVictims
 	recent      recentVictims
 	activations activations
 	crowd       atomic.Pointer[map[types.UID]*preemptor] // by the UIDs of their pods; see Rationed

@@ -43,15 +43,22 @@ func (d *Decider) stuckPods(now time.Time) map[types.UID]*v1.Pod {
 // it may only run in the scheduling cycle.
 //
 // A critical preemptor, such as a node's network agent, only prefers other nodes, until one of its victims is stuck too.
+// A preemptor that has used up its decisions spares all nodes.
 func (g *guard) spareHangingNodes(p *preemptor) {
+	ownVictim, areUsedUp := g.readDecisions(p.turn().pods)
 	isStuck := func(victim *v1.Pod) bool { return g.stuck[victim.UID] != nil }
-	p.metStuck = p.metStuck || slices.ContainsFunc(g.d.evictedFrom(p.room), isStuck)
-	if g.priority >= waiting.CriticalPriority && !p.metStuck {
-		return
+	p.metStuck = p.metStuck || ownVictim != nil || slices.ContainsFunc(g.d.evictedFrom(p.room), isStuck)
+	spare := func(because *v1.Pod, nodes []fwk.NodeInfo) {
+		for _, pod := range slices.DeleteFunc(podsOn(nodes...), terminating) {
+			g.stuck[pod.UID] = because
+		}
 	}
-	for node, victim := range g.stuckVictimsByNode() {
-		for _, pod := range slices.DeleteFunc(podsOn(g.d.nodeInfos(node)...), terminating) {
-			g.stuck[pod.UID] = victim
+	if g.hasStopped = areUsedUp; areUsedUp {
+		nodes, _ := g.d.handle.SnapshotSharedLister().NodeInfos().List() // a snapshot does not fail
+		spare(ownVictim, nodes)
+	} else if g.priority < waiting.CriticalPriority || p.metStuck {
+		for node, victim := range g.stuckVictimsByNode() {
+			spare(victim, g.d.nodeInfos(node))
 		}
 	}
 }
@@ -104,7 +111,10 @@ func (g *guard) stuckAround(pods []*v1.Pod) (stuck []*v1.Pod) {
 // stuckReason names one of the stuck pods for the preemptor's event, or only its node if all are in other
 // namespaces.
 func (g *guard) stuckReason(h hold) string {
-	const reason = statustext.Stuck
+	reason := statustext.Stuck
+	if g.hasStopped {
+		reason = statustext.StuckTooOften
+	}
 	pods := slices.SortedFunc(maps.Keys(h.stuck), compareNames)
 	if len(pods) == 0 {
 		return reason
