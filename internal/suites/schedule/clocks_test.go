@@ -147,7 +147,7 @@ func TestWhatFollowsThreeStuckDecisions(t *testing.T) {
 			s.ends = func(p *preemption.Pod) bool { return p.Name == "low-n9" && !p.TerminatesAt.After(s.now) }
 		}, 3, true},
 		"an equal pod still evicts": {func(s *platform) { s.add(sized(8, "x", 9, "")) }, 4, false},
-		"a restart forgets":         {func(s *platform) { s.rebuild(s.State()) }, 4, false},
+		"a restart remembers":       {func(s *platform) { s.rebuild(s.State()) }, 3, false},
 		"a clone remembers":         {func(s *platform) { s.Cluster = s.Clone() }, 3, false},
 		"a victim and its node go": {func(s *platform) {
 			node := s.Pod("", s.victims[0]).NodeName
