@@ -1,0 +1,67 @@
+package preemption
+
+import (
+	"slices"
+	"time"
+
+	"example.com/preemption/internal/waiting"
+)
+
+// A job is restarted, and its old pods need five minutes to stop. The job is their replacement, so no other will take their room.
+// And it gains little from starting while they still save its work. So it waits for them without any setting, until they are overdue.
+
+// oldPodsOf returns a test for the deleted pods that some members replace. A service's new replica is needed at once, so it has none.
+func (c *Cluster) oldPodsOf(members []*Pod) func(*Pod) bool {
+	job, unit := jobNamesOf(members), c.jobOf(members[0]).unit
+	return func(p *Pod) bool {
+		return p.Termination == TerminatingOther && (job.have(p) && !isReplica(p) || unit != groupKey{} && p.Group != "" && c.jobOf(p).unit == unit)
+	}
+}
+
+// isOverdue reports whether a pod that was due at that time may hang. One without a time may too.
+func isOverdue(due, now time.Time) bool { return due.Before(now.Add(-waiting.CleanUp)) }
+
+// awaitedOldPodsOf returns a test for the old pods that are not overdue, or nil if there are none.
+func (c *Cluster) awaitedOldPodsOf(members []*Pod, dueAt func(*Pod) time.Time, now time.Time) func(*Pod) bool {
+	if len(c.leaving) == len(c.evicted) || !slices.ContainsFunc(members, c.mayHaveOldPods) {
+		return nil
+	}
+	isOld := c.oldPodsOf(members)
+	isAwaited := func(p *Pod) bool { return isOld(p) && !isOverdue(dueAt(p), now) }
+	for id := range c.leaving {
+		if isAwaited(c.pods.at(id).pod) {
+			return isAwaited
+		}
+	}
+	return nil
+}
+
+// mayHaveOldPods spares most decisions the reading of all terminating pods.
+func (c *Cluster) mayHaveOldPods(p *Pod) bool {
+	w, owned := workloadOf(p)
+	return p.Group != "" && len(c.leavingMembers) > 0 || owned && c.absent.ofWorkload[w].deleted > 0
+}
+
+// awaitOldPods adds that wait to the caller's hooks. [Cluster.Schedule] has done so itself, because its caller can turn it off.
+func (r *ruleSet) awaitOldPods(c *Cluster, members []*Pod) {
+	if !r.mode.follows(jobsAwaitOldPods) || c.now.IsZero() || r.choice.bringsItsWaits {
+		return
+	}
+	isAwaited := c.awaitedOldPodsOf(members, func(p *Pod) time.Time { return p.TerminatesAt }, c.now)
+	if isAwaited == nil {
+		return
+	}
+	hooks, forOthers := *r.Evaluator, r.WaitFor
+	hooks.WaitFor = func(p *Pod, victims []*Pod) bool { return isAwaited(p) || forOthers != nil && forOthers(p, victims) }
+	if r.mode.follows(waitingIsFree) {
+		hooks.alsoEligible(isAwaited)
+	}
+	r.Evaluator = &hooks
+}
+
+// alsoEligible is for tenants, who wait only for what Eligible accepts. A hook such as [PriorityGap] rejects a job's own pods.
+func (e *Evaluator) alsoEligible(isAwaited func(*Pod) bool) {
+	if eligible := e.Eligible; eligible != nil {
+		e.Eligible = func(p *Pod, v *Victim, n *Node) bool { return isAwaited(v.Pods[0]) || eligible(p, v, n) }
+	}
+}
