@@ -1,0 +1,64 @@
+package evictedfor
+
+import (
+	"slices"
+	"testing"
+)
+
+// Victims outlive an upgrade. The value is the beginning of what sha256sum prints for the parts, each behind its length.
+func TestTheFormatStays(t *testing.T) {
+	const want = "0f1064e1604fc7e1fa3d43904d346cac"
+	preemptor := PreemptorNamed("shop", "web-1", "uid")
+	if got := preemptor.Decision("victim"); got != want {
+		t.Errorf("the value is %s, want %s", got, want)
+	}
+	if got, isNamed := PreemptorOf(want); !isNamed || got != preemptor {
+		t.Errorf("the preemptor is %x, want %x", got, preemptor)
+	}
+}
+
+func TestAForeignValueNamesNoPreemptor(t *testing.T) {
+	for _, value := range []string{"", "1", "a decision of another scheduler."} {
+		if _, isNamed := PreemptorOf(value); isNamed {
+			t.Errorf("%q names a preemptor", value)
+		}
+	}
+}
+
+func TestInMessage(t *testing.T) {
+	for message, want := range map[string]string{
+		"scheduler" + Note("12ab") + ": preempting": "12ab",
+		"preempted" + Note("12ab"):                  "12ab",
+		"scheduler" + Note("") + ": preempting":     "",
+		"scheduler (decision 12ab":                  "",
+		"scheduler (new): preempting":               "",
+	} {
+		if got := InMessage(message); got != want {
+			t.Errorf("%q has %q, want %q", message, got, want)
+		}
+	}
+}
+
+func TestAreUsedUp(t *testing.T) {
+	one, two, three := Decisions{"a": true}, Decisions{"a": true, "b": true}, Decisions{"a": true, "b": true, "c": true}
+	underWay, healthy := Decisions{"a": true, "b": false}, Decisions{"a": false, "b": false, "c": false}
+	for name, tt := range map[string]struct {
+		own      Decisions
+		siblings []Decisions
+		want     bool
+	}{
+		"the first decision":                       {nil, []Decisions{three, three}, false},
+		"no victim of its own is stuck":            {healthy, []Decisions{three}, false},
+		"the third decision":                       {two, nil, false},
+		"the fourth decision":                      {three, nil, true},
+		"siblings have made only their first":      {two, []Decisions{one, one, one}, false},
+		"a sibling has made one further decision":  {one, []Decisions{two}, false},
+		"each of the two has made one":             {two, []Decisions{two}, true},
+		"two further decisions are under way":      {one, []Decisions{underWay, underWay}, true},
+		"a sibling has decided again for its room": {one, []Decisions{healthy}, false},
+	} {
+		if got := tt.own.AreUsedUp(slices.Values(tt.siblings)); got != tt.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
