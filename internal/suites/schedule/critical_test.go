@@ -1,0 +1,45 @@
+package schedule_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+const critical = 2_000_000_000
+
+// A deleted pod needs another minute, and is lower or higher than the running one.
+func TestOnlyACriticalPodEvictsBesideASlowPod(t *testing.T) {
+	for _, slow := range []int32{0, 5} {
+		for priority, want := range map[int32]string{critical - 1: "", critical: "stop low"} {
+			t.Run(fmt.Sprint(slow, " ", priority), func(t *testing.T) {
+				withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+					prepare(newScene(t, 2, deleted(pod("slow", slow, "n0"), noon.Add(time.Minute)), pod("low", 1, "n1"), pod("agent", priority, ""))).expect(want)
+				})
+			})
+		}
+	}
+}
+
+func TestACriticalPodThatCannotEvictKeepsItsTurn(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		s := prepare(newScene(t, 1, deleted(pod("slow", 1, "n0"), noon.Add(time.Minute)), pod("agent", critical, "")))
+		s.expect("")
+		if len(s.NominatedTo("n0")) != 1 {
+			t.Error("it is not nominated")
+		}
+	})
+}
+
+func TestACriticalGangEvictsOnceBesideSlowPods(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		due := noon.Add(time.Minute)
+		s := prepare(newScene(t, 6, deleted(pod("slow0", 5, "n0"), due), deleted(pod("slow1", 5, "n1"), due),
+			pod("a", 1, "n2"), pod("b", 1, "n3"), pod("c", 2, "n4"), pod("d", 2, "n5")))
+		s.gang(preemption.PodGroup{Name: "agents"}, 2, critical)
+		s.expect("stop a, stop b")
+		s.after(5 * time.Second).expect("")
+	})
+}

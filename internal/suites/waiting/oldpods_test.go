@@ -1,0 +1,54 @@
+package waiting
+
+import (
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+// A job's old pod has five minutes left on n0, and a batch pod runs on n1. The expected values are model-labelled.
+func TestWhenPreemptWaitsForAnOldPod(t *testing.T) {
+	type scene struct {
+		preemption.ClusterState
+		preemption.Evaluator
+		old, next *preemption.Pod
+	}
+	for name, tt := range map[string]struct {
+		change func(*scene)
+		evicts bool
+	}{
+		"without any setting":        {func(*scene) {}, false},
+		"beyond a WaitFor's minute":  {func(s *scene) { s.Evaluator = *patientAt(0) }, false},
+		"ten seconds overdue":        {func(s *scene) { s.Now = after(310) }, false},
+		"eleven seconds overdue":     {func(s *scene) { s.Now = after(311) }, true},
+		"the time is unknown":        {func(s *scene) { s.Now = time.Time{} }, true},
+		"the old pod has no date":    {func(s *scene) { s.old.TerminatesAt = time.Time{} }, true},
+		"as kube-scheduler":          {func(s *scene) { s.AsKubeScheduler = true }, true},
+		"another job's pod":          {func(s *scene) { s.old.Owner.Name = "other" }, true},
+		"another namespace's pod":    {func(s *scene) { s.old.Namespace = "other" }, true},
+		"a service's replica":        {func(s *scene) { s.old.Owner.Kind, s.next.Owner.Kind = "ReplicaSet", "ReplicaSet" }, true},
+		"the old pod was preempted":  {func(s *scene) { s.old.Termination = preemption.TerminatingByPreemption }, true},
+		"the job is system-critical": {func(s *scene) { s.old.Priority, s.next.Priority = 2e9, 2e9 }, true},
+		"a critical pod's WaitFor":   {func(s *scene) { s.Evaluator, s.old.Priority, s.next.Priority = *patientAt(290), 2e9, 2e9 }, true},
+		"tenants with an Eligible": {func(s *scene) {
+			s.Queues, s.Eligible = []*preemption.Queue{{Name: "team"}}, preemption.PriorityGap(100)
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := &scene{old: ending(web("old", "n0"), 300), next: web("next", "")}
+			s.old.Owner.Kind, s.next.Owner.Kind = "Job", "Job"
+			s.Now, s.Nodes, s.Pods = noon, nodes(2, 1), []*preemption.Pod{s.old, batch("batch", "n1")}
+			tt.change(s)
+			c := must(preemption.NewCluster(s.ClusterState))
+			r := must(s.Preempt(t.Context(), c, s.next))
+			if r.Outcome != preemption.OutcomePreempt || (len(r.Delete) > 0) != tt.evicts {
+				t.Errorf("the pod: %v, and it evicts %v", r.Outcome, r.Delete)
+			}
+			plan := must(s.PreemptGroup(t.Context(), c, &preemption.Gang{Priority: s.next.Priority, Members: []*preemption.Pod{s.next}}, nil))
+			if plan.Outcome != preemption.OutcomePreempt || (len(plan.Delete) > 0) != tt.evicts {
+				t.Errorf("the gang: %s", plan.Explain())
+			}
+		})
+	}
+}
