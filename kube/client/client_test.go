@@ -15,6 +15,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"example.com/preemption"
+	"example.com/preemption/kube"
 	"example.com/preemption/kube/client"
 	"example.com/preemption/kube/internal/fixture"
 	stable "example.com/preemption/kube/stable/client"
@@ -114,6 +115,21 @@ func TestEvict(t *testing.T) {
 				t.Errorf("the requests are %q with the last patch %s, and the error is %v", verbs, patch, err)
 			}
 		})
+	}
+}
+
+func TestTheConversionReadsTheDecisionThatEvictHasStored(t *testing.T) {
+	for _, preemptor := range []*preemption.Pod{urgent, nil} {
+		server := fake.NewClientset(&v1.Pod{Name: "victim", UID: "uid", DeletionTimestamp: new(metav1.Unix(1, 0))})
+		refuse(server, "delete", errors.New("it stays"))
+		err := client.Evict(t.Context(), server, &preemption.Pod{Name: "victim", UID: "uid", EvictedFor: "12ab"}, preemptor)
+		object, getErr := server.CoreV1().Pods("").Get(t.Context(), "victim", metav1.GetOptions{})
+		if err != nil || getErr != nil {
+			t.Fatal(err, getErr)
+		}
+		if victim, err := kube.Pod(object, nil); err != nil || victim.EvictedFor != "12ab" {
+			t.Errorf("the conditions are %v, and the error is %v", object.Status.Conditions, err)
+		}
 	}
 }
 

@@ -23,6 +23,8 @@ import (
 	"example.com/preemption"
 	"example.com/preemption/internal/testkit/controlplane"
 	"example.com/preemption/kube/internal/fixture"
+	"example.com/preemption/kube/stable"
+	"example.com/preemption/kube/stable/client"
 )
 
 // A world is a control plane with nodes that take one pod each.
@@ -271,6 +273,31 @@ func TestNobodyIsEvictedBesideADeniedPod(t *testing.T) {
 	w.add("api", 1, true, false)
 	defer w.start()()
 	w.await(map[string]int{"web": 8, "guarded": 8}, map[string]int{"api": 1})
+}
+
+// No kubelet ends the victim. A new scheduler reads its decision from the API server. Then a drain replaces its condition.
+func TestAVictimKeepsItsDecision(t *testing.T) {
+	w := newWorld(t, 1)
+	w.add("batch", 1, false, false)
+	w.add("web", 1, true, false)
+	stop := w.start()
+	controlplane.Await(t, time.Minute, "the eviction", func() bool {
+		return w.count("batch", func(p v1.Pod) bool { return p.DeletionTimestamp != nil }) == 1
+	})
+	stop()
+	tracker, err := client.Watch(t.Context(), w.api, preemption.ReleaseNewest)
+	w.check(tracker, err)
+	victim := func() (p *preemption.Pod) {
+		tracker.Do(func(c *preemption.Cluster) { p = c.Pod("default", "batch-0") })
+		return p
+	}
+	stored := victim().EvictedFor
+
+	w.check(nil, w.api.CoreV1().Pods("default").EvictV1(t.Context(), &policyv1.Eviction{Namespace: "default", Name: "batch-0"}))
+	controlplane.Await(t, time.Minute, "the drain's condition", func() bool { return !stable.Preempted(stable.PodOf(victim())) })
+	if remembered := victim().EvictedFor; stored == "" || remembered != stored {
+		t.Errorf("the victim has %q, and after the drain %q", stored, remembered)
+	}
 }
 
 // An old pod of web terminates on one node, and a batch pod runs on the other.

@@ -14,7 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"example.com/preemption/kube/stable"
+	"example.com/preemption"
+	"example.com/preemption/kube"
 )
 
 // before runs a change once, while the scheduler's first request to remove a pod is on its way.
@@ -41,11 +42,14 @@ func (c *cluster) makeUnready(pod string) {
 		`{"status": {"conditions": [{"type": "Ready", "status": "False"}]}}`)
 }
 
-// awaitPreempted waits for a terminating pod with preemption's condition and event.
+// awaitPreempted waits for a terminating pod with preemption's condition and event. The condition has to name the decision.
 func (c *cluster) awaitPreempted(name string) {
 	c.t.Helper()
 	c.await(name+" to be preempted", func() bool {
-		return len(c.names(name, func(p v1.Pod) bool { return p.DeletionTimestamp != nil && stable.Preempted(&p) })) > 0
+		return len(c.names(name, func(p v1.Pod) bool {
+			victim, err := kube.Pod(&p, nil)
+			return err == nil && victim.Termination == preemption.TerminatingByPreemption && victim.EvictedFor != ""
+		})) > 0
 	})
 	c.awaitEvent(name, "Preempted by pod ")
 }
@@ -94,6 +98,15 @@ func TestEvictions(t *testing.T) {
 		c.pdb("web", web, 2, 1)
 	}
 	large := podSpec{name: "urgent", priority: 100, cpu: 2}
+
+	// Without a protection, kube-scheduler's own executor makes the requests.
+	t.Run("a plain deletion", func(t *testing.T) {
+		c.in(t).node("n", 1)
+		c.pod(podSpec{name: "plain-victim", node: "n", priority: 10, cpu: 1})
+		c.urgent("urgent")
+		c.start("", sample(t, "leaderElect: true", "leaderElect: false"))
+		c.awaitPreempted("plain-victim")
+	})
 
 	t.Run("a drain is faster", func(t *testing.T) {
 		c.in(t)
