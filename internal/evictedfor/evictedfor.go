@@ -84,6 +84,10 @@ func (d Decisions) Stuck() (n int) {
 // A preemptor whose victims hang evicts others. If those hang too, the cause is probably no node, but a clock or a controller.
 const furtherDecisions = 2
 
+// Refusal is the reason in the result of a preemptor whose decisions are used up.
+const Refusal = "it evicts nobody more, because victims of three of its decisions are stuck, or because it has a stuck " +
+	"victim and its workload has tried twice more: remove those pods, or correct the clock that dates them"
+
 // AreUsedUp reports whether a pod or gang may evict nobody more. It may always make a first decision. While a victim of that
 // is stuck, it shares two further ones with its siblings, or 14 replicas would clear 42 nodes. A sibling's further decision
 // counts from when it is made, because otherwise all would make theirs before the first is stuck.

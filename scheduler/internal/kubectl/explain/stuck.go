@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/evictedfor"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 )
 
@@ -32,6 +33,9 @@ func stuckDetail(s *situation.Situation, pod *preemption.Pod, n *preemption.Node
 func stuckInTheWay(s *situation.Situation, pod *preemption.Pod, x *preemption.Examination) (sentences []string, err error) {
 	if !slices.ContainsFunc(s.Cluster.Nodes(), func(n *preemption.Node) bool { return len(s.GivenUpOn(n)) > 0 }) {
 		return nil, nil
+	}
+	if x.Reason == evictedfor.Refusal {
+		return []string{x.Reason}, nil
 	}
 	v, err := newSurvey(s, pod, x)
 	if err != nil {
