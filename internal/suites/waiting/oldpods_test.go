@@ -1,10 +1,12 @@
 package waiting
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/preemptiontest"
 )
 
 // A job's old pod has five minutes left on n0, and a batch pod runs on n1. The expected values are model-labelled.
@@ -49,6 +51,18 @@ func TestWhenPreemptWaitsForAnOldPod(t *testing.T) {
 			if plan.Outcome != preemption.OutcomePreempt || (len(plan.Delete) > 0) != tt.evicts {
 				t.Errorf("the gang: %s", plan.Explain())
 			}
+			settings := preemptiontest.Settings{Evaluator: s.Evaluator}
+			if err := errors.Join(preemptiontest.CheckResult(c, nil, s.next, r, settings), preemptiontest.CheckGang(c, plan, settings)); err != nil {
+				t.Error(err)
+			}
 		})
+	}
+}
+
+func TestTheCheckerRefusesAWaitThatNoSettingAllows(t *testing.T) {
+	old, next := ending(web("old", "n0"), 30), web("next", "")
+	c := must(preemption.NewCluster(preemption.ClusterState{Now: noon, Nodes: nodes(2, 1), Pods: []*preemption.Pod{old, batch("batch", "n1")}}))
+	if preemptiontest.CheckResult(c, nil, next, must(patientAt(0).Preempt(t.Context(), c, next)), preemptiontest.Settings{}) == nil {
+		t.Error("a service's replica may wait without WaitFor")
 	}
 }
