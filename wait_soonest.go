@@ -80,7 +80,7 @@ func (w *podWaiter) rankOf(node int, due int64) waitRank {
 
 // dueOn returns when a node's usable pods are due. Mostly that is the last of its pods, and the others need not be read.
 func (w *podWaiter) dueOn(n leavingNode) int64 {
-	if last := w.cluster.pods.at(n.pods[0]).pod; w.sharesTiesOf(last) && w.accepts(last) {
+	if last := w.cluster.pods.at(n.pods[0]).pod; w.sharesTiesOf(last) && w.mayAwait(last) {
 		return startOf(last.TerminatesAt)
 	}
 	return due(w.usable.on(n.slot.node)...)

@@ -10,6 +10,29 @@ import (
 // A job is restarted, and its old pods need five minutes to stop. The job is their replacement, so no other will take their room.
 // And it gains little from starting while they still save its work. So it waits for them without any setting, until they are overdue.
 
+// jobNames are the owners and groups of a preemptor.
+type jobNames []jobName
+
+type jobName struct {
+	namespace, group string
+	owner            Owner
+}
+
+func jobNamesOf(members []*Pod) (names jobNames) {
+	for _, m := range members {
+		if name := (jobName{m.Namespace, m.Group, m.Owner}); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func (names jobNames) have(p *Pod) bool {
+	return slices.ContainsFunc(names, func(n jobName) bool {
+		return p.Namespace == n.namespace && (p.Owner != Owner{} && p.Owner == n.owner || p.Group != "" && p.Group == n.group)
+	})
+}
+
 // oldPodsOf returns a test for the deleted pods that some members replace. A service's new replica is needed at once, so it has none.
 func (c *Cluster) oldPodsOf(members []*Pod) func(*Pod) bool {
 	job, unit := jobNamesOf(members), c.jobOf(members[0]).unit
