@@ -2,10 +2,15 @@ package waiting
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/naive"
+	"example.com/preemption/internal/testkit/world"
 	"example.com/preemption/preemptiontest"
 )
 
@@ -64,5 +69,41 @@ func TestTheCheckerRefusesAWaitThatNoSettingAllows(t *testing.T) {
 	c := must(preemption.NewCluster(preemption.ClusterState{Now: noon, Nodes: nodes(2, 1), Pods: []*preemption.Pod{old, batch("batch", "n1")}}))
 	if preemptiontest.CheckResult(c, nil, next, must(patientAt(0).Preempt(t.Context(), c, next)), preemptiontest.Settings{}) == nil {
 		t.Error("a service's replica may wait without WaitFor")
+	}
+}
+
+// definition_test.go checks WaitFor. So a job has to decide as another one does whose WaitFor accepts just those pods.
+func TestARestartedJobWaitsAsWaitForWould(t *testing.T) {
+	waits := 0
+	rapid.Check(t, func(t *rapid.T) {
+		s, job := drawSituation(t), preemption.Owner{Kind: "Job", Name: "restarted"}
+		next := s.world.Preemptor(nil)
+		// It has no nomination, because only a restarted job may leave a node that has another terminating pod.
+		next.Owner, next.Group, next.NominatedNode = job, "", ""
+		isOld := func(p *preemption.Pod, _ []*preemption.Pod) bool {
+			return p.Owner == job && p.Namespace == next.Namespace && p.Termination == preemption.TerminatingOther && !p.TerminatesAt.Before(after(-10))
+		}
+		for _, p := range s.state.Pods {
+			if p.NodeName != "" && p.Termination != preemption.NotTerminating && !s.world.OneIn(4) {
+				p.Owner = job
+			}
+		}
+		s.state.AsKubeScheduler, s.state.Now = false, noon
+		s.state = naive.Accepted(s.state)
+		c, other, explicit := must(preemption.NewCluster(s.state)), *next, s.plain
+		other.Owner.Name = "other"
+		if slices.ContainsFunc(s.state.Pods, func(p *preemption.Pod) bool { return isOld(p, nil) }) {
+			explicit.WaitFor = isOld
+		}
+		got := must(s.plain.Preempt(t.Context(), c, next))
+		same(t, world.Decision(got, nil), world.Decision(must(explicit.Preempt(t.Context(), c, &other)), nil))
+		same(t, world.Decision(got, nil), world.Decision(&must(s.plain.Examine(t.Context(), c, next)).Result, nil))
+		if got.Outcome == preemption.OutcomePreempt && len(got.Waiting) > 0 {
+			waits++
+			check(t, preemptiontest.CheckResult(c, c.DisruptionBudgets(), next, got, preemptiontest.Settings{Evaluator: s.plain}))
+		}
+	})
+	if waits == 0 {
+		t.Error("no job has waited")
 	}
 }
