@@ -31,9 +31,8 @@ func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided counte
 	n := &newcomer{Pod: p, cluster: c, shown: shown, priority: c.nomineePriority(p), members: []*Pod{p}, isMember: func(other *Pod) bool { return samePod(p, other) }}
 	if g != nil {
 		n.priority, n.members = max(n.priority, g.Priority), g.Members
-		n.isMember = func(other *Pod) bool {
-			return slices.ContainsFunc(g.Members, func(m *Pod) bool { return samePod(m, other) })
-		}
+		membership := sync.OnceValue(g.membership)
+		n.isMember = func(other *Pod) bool { return membership()(other) }
 	}
 	n.isNominated = c.nominationOf(n.members[0]) != ""
 	n.tenancy = sync.OnceValue(func() *tenancy { // as within a team, it does not matter whether the pod may preempt

@@ -38,6 +38,8 @@ type preemptor struct {
 	woken bool // the end of this phase has been noticed
 	retry retry
 	place place
+	// repelledBy are the nominees that may have closed domains to its last attempt.
+	repelledBy sets.Set[types.UID]
 	// lookAgain, unless it is zero, is when to check that the victims that it waits for are not stuck.
 	lookAgain   time.Time
 	wokenAtSize int // how many pending members a group had when it was last woken for new ones

@@ -26,7 +26,7 @@ type profile struct {
 	features     feature.Features
 	registration func() registration
 	once         sync.Once
-	// plugins are the Filter plugins in their order, without the Decider's own, which passes every dry run.
+	// plugins are the Filter plugins in their order, without the Decider's own, in whose dry runs no eviction matters.
 	plugins []string
 	listed  bool
 	// counting says that NodeResourcesFit counts every resource: it has the default

@@ -31,6 +31,7 @@ func (d *Decider) retry(ctx context.Context) {
 			relaxed: map[*ledger.Budget]bool{}, nominees: d.former.recent()}
 		d.preemptors.sweep(c.visit)
 		d.failures.prune(d.exists)
+		d.present.prune(d.latest)
 		d.deletions.keepOnly(d.index.terminating)
 		d.cleared.forgetOlder(recent.Period)
 		d.refills.forgetOlder(refillMemory)

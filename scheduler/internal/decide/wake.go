@@ -33,8 +33,11 @@ func (c *checkup) nodeChanged(seen *v1.Node) bool {
 // nominationEnded reports whether a nomination that the preemptor watches has ended since its attempt. The snapshot of an
 // attempt may be a little older than the informer.
 func (c *checkup) nominationEnded(uid types.UID, p *preemptor) bool {
-	return p.hold.nominees != nil && slices.ContainsFunc(c.nominees, func(x formerNominee) bool {
-		return x.pod.UID != uid && p.decided.Before(x.ended.Add(patience)) && p.hold.nominees(x.pod)
+	watches := func(pod *v1.Pod) bool {
+		return p.repelledBy.Has(pod.UID) || p.hold.nominees != nil && p.hold.nominees(pod)
+	}
+	return (p.hold.nominees != nil || len(p.repelledBy) > 0) && slices.ContainsFunc(c.nominees, func(x formerNominee) bool {
+		return x.pod.UID != uid && p.decided.Before(x.ended.Add(patience)) && watches(x.pod)
 	})
 }
 

@@ -17,7 +17,7 @@ import (
 // Filter refuses such a node. If no other node takes the pod, overtake.go decides what follows. A pod that
 // cannot wait for other room takes the node in its next cycle, which decisions_total counts under "ineligible".
 //
-// Filter never refuses a member of a pod group, a resize, or a pod for which an extender filters or preempts. Nor does it
+// This rule never refuses a member of a pod group, a resize, or a pod for which an extender filters or preempts. Nor does it
 // refuse a pod that is in the middle of its evictions, or is backing off.
 //
 // A refused pod is tried again when a node is added or changes its labels, taints, resources or declared features, and
@@ -44,7 +44,7 @@ func (d *Decider) filterNode(cycle fwk.CycleState, pod *v1.Pod, node fwk.NodeInf
 	return fwk.NewStatus(fwk.Unschedulable, statustext.KeptForNominee)
 }
 
-// keepsRoom reports whether Filter refuses any pod. Another PostFilter plugin might answer a refusal with an eviction.
+// keepsRoom reports whether Filter keeps any room for lower nominees. Another PostFilter plugin might answer a refusal with an eviction.
 func (d *Decider) keepsRoom() bool {
 	return d.policy.WaitForTerminating > 0 && !d.policy.Shadow && !d.custom && d.registration().preemptsAlone
 }
@@ -100,7 +100,7 @@ func filteringHasEnded(cycle fwk.CycleState) bool {
 	return err == nil
 }
 
-// endFiltering has Filter pass every node from now on, so that no dry run evicts for it. It finds the nodes that only
+// endFiltering has Filter keep no room from now on, so that no dry run evicts for it. It finds the nodes that only
 // Filter has refused.
 func (a *attempt) endFiltering() error {
 	if !a.keepsRoom() {
