@@ -22,7 +22,10 @@ type room struct {
 	victims map[types.UID]*v1.Pod          // those evicted so far, and those of the last decision
 	decided time.Time
 	lapsed  bool // the preemptor has been without its nomination since
+	undone  bool // a victim's replacement has come to conflict with the preemptor
 }
+
+func (r *room) nodes() []string { return slices.Collect(maps.Keys(r.before)) }
 
 func (r *room) hasAny(nodes []string) bool {
 	return r != nil && slices.ContainsFunc(nodes, func(name string) bool { return r.before[name] != nil })
@@ -89,28 +92,33 @@ func (r *round) makeRoom() {
 	r.d.noteCleared(p, nodes)
 }
 
-// checkRoom starts a back-off if the room has been refilled: the preemptor would fit without its
-// victims and the newcomers, and would not without its victims alone. It returns the status of the
-// preemptor's back-off, whatever its cause, or nil if there is none.
-func (d *Decider) checkRoom(ctx context.Context, p *preemptor, r *room, fitsWithout func([]*v1.Pod) bool) *fwk.Status {
-	if status, _ := p.backingOff(); status != nil {
+// checkRoom starts a back-off if the room was made in vain. It returns the status of the preemptor's back-off, whatever its
+// cause, or nil if there is none. fitsWithout is given only pods on the room's nodes, and startsWithout any pods.
+func (d *Decider) checkRoom(ctx context.Context, p *preemptor, r *room, fitsWithout, startsWithout func([]*v1.Pod) bool) *fwk.Status {
+	if status, _ := p.backingOff(); status != nil || len(d.evictedFrom(r)) == 0 { // or nothing has been wasted
 		return status
 	}
-	newcomers := d.newcomers(p, r)
-	if len(newcomers) == 0 || len(d.evictedFrom(r)) == 0 { // nothing has been wasted
-		return nil
-	}
-	nodes := d.nodeInfos(slices.Collect(maps.Keys(r.before))...)
-	victims := slices.DeleteFunc(podsOn(nodes...), func(pod *v1.Pod) bool {
-		return r.victims[pod.UID] == nil && running(pod) || slices.Contains(newcomers, pod)
-	})
-	if !fitsWithout(slices.Concat(victims, newcomers)) || len(victims) > 0 && fitsWithout(victims) {
+	if newcomers := d.newcomers(p, r); d.refilledBy(newcomers, r, fitsWithout) {
+		d.backOffAfterRefill(ctx, p, r, newcomers)
+	} else if d.refilledBy(d.conflictingReplacements(p, r), r, startsWithout) && p.goesInCircles(r) {
+		d.backOffInCircle(ctx, p, r)
+	} else {
 		return nil
 	}
 	p.room, p.abandoned = nil, nil
-	d.backOffAfterRefill(ctx, p, r, newcomers)
 	status, _ := p.backingOff()
 	return status
+}
+
+// refilledBy reports whether the preemptor would fit without its victims and the newcomers, and would not without its victims alone.
+func (d *Decider) refilledBy(newcomers []*v1.Pod, r *room, fitsWithout func([]*v1.Pod) bool) bool {
+	if len(newcomers) == 0 {
+		return false
+	}
+	victims := slices.DeleteFunc(podsOn(d.nodeInfos(r.nodes()...)...), func(pod *v1.Pod) bool {
+		return r.victims[pod.UID] == nil && running(pod) || slices.Contains(newcomers, pod)
+	})
+	return fitsWithout(slices.Concat(victims, newcomers)) && (len(victims) == 0 || !fitsWithout(victims))
 }
 
 func (d *Decider) backOffAfterRefill(ctx context.Context, p *preemptor, r *room, newcomers []*v1.Pod) {
@@ -137,7 +145,7 @@ func (d *Decider) newcomers(p *preemptor, r *room) (pods []*v1.Pod) {
 		return nil
 	}
 	own := p.turn().pods[0]
-	for _, pod := range podsOn(d.nodeInfos(slices.Collect(maps.Keys(r.before))...)...) {
+	for _, pod := range podsOn(d.nodeInfos(r.nodes()...)...) {
 		isNew := !r.before[pod.Spec.NodeName].Has(pod.UID)
 		if isNew && (r.lapsed || d.foreign(pod, own)) && corev1helpers.PodPriority(pod) < corev1helpers.PodPriority(own) {
 			pods = append(pods, pod)
