@@ -20,6 +20,10 @@ func (c *Cluster) readingPDBsFor(policy BudgetPolicy) *Cluster {
 
 // forContrast returns a cluster on which kube-scheduler's victims are found.
 func (c *Cluster) forContrast() *Cluster {
+	if c.repels && len(c.nominations) > 0 {
+		c = c.Clone()
+		c.repels = false
+	}
 	if c.asKubeScheduler {
 		return c
 	}
