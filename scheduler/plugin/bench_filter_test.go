@@ -3,9 +3,12 @@ package plugin
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/klog/v2"
 	schedulercache "k8s.io/kubernetes/pkg/scheduler/backend/cache"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
@@ -40,4 +43,79 @@ func BenchmarkPodThatFits(b *testing.B) {
 			}
 		})
 	}
+}
+
+// BenchmarkBindingBesideNominees has two schedulers bind the same pods of web, of which only one has the plugin's Filter. They take
+// turns, so that both meet the same noise, and the result is the ratio of their median times. Give -benchtime as a count.
+func BenchmarkBindingBesideNominees(b *testing.B) {
+	spreadOverZones := func(p *v1.Pod) {
+		p.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{
+			{TopologyKey: "zone", MaxSkew: 10_000, WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: selecting("web")}}
+	}
+	for _, c := range []struct {
+		name      string
+		nominees  int
+		constrain func(*v1.Pod)
+	}{
+		{"none", 0, nil},
+		{"many-unrelated", *loopNodes / 2, func(p *v1.Pod) { shunning("other", v1.LabelHostname, p) }},
+		{"one-avoids", 1, func(p *v1.Pod) { shunning("web", v1.LabelHostname, p) }},
+		{"many-avoid", *loopNodes / 2, func(p *v1.Pod) { shunning("web", v1.LabelHostname, p) }},
+		{"one-spreads", 1, spreadOverZones},
+		{"many-spread", *loopNodes / 2, spreadOverZones},
+	} {
+		for _, batches := range []bool{false, true} {
+			b.Run(fmt.Sprintf("nominees=%s/batches=%t", c.name, batches), func(b *testing.B) {
+				var cycles [2]func() time.Duration
+				for i := range cycles {
+					l := newLoop(b)
+					l.noFilter, l.batches = i == 0, batches
+					cycles[i] = l.besideNominees(c.nominees, c.constrain)
+				}
+				var times [2][]time.Duration
+				b.ResetTimer()
+				for range b.N {
+					for i, cycle := range cycles {
+						times[i] = append(times[i], cycle())
+					}
+				}
+				b.ReportMetric(medianMilliseconds(times[0]), "ms-without")
+				b.ReportMetric(medianMilliseconds(times[1])/medianMilliseconds(times[0]), "with/without")
+			})
+		}
+	}
+}
+
+// besideNominees returns a function that binds the next pod of web and times that, while higher nominees wait for their victims.
+func (l *loop) besideNominees(nominees int, constrain func(*v1.Pod)) (bindNext func() time.Duration) {
+	for i := range nominees {
+		node := fmt.Sprint("n", i)
+		nominee := nominatedTo(node, pod(fmt.Sprint("nominee-", i), "", 100, 1000, 0))
+		constrain(nominee)
+		l.add(nominee)
+		l.add(endingIn(time.Hour, pod(fmt.Sprint("victim-", i), node, 0, 1000, 0)))
+	}
+	for i := range l.b.N + 1 {
+		l.add(webPod(fmt.Sprint("new-", i), "", 10))
+	}
+	// The fake's watch would overflow with the pods' conditions.
+	l.client.PrependReactor("patch", "pods", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, nil })
+	bound := make(chan struct{})
+	l.client.PrependReactor("create", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
+		bound <- struct{}{}
+		return true, nil, nil
+	})
+	ctx := klog.NewContext(l.b.Context(), logr.Discard())
+	s := l.newScheduler(ctx, `{}`)
+	bindNext = func() time.Duration {
+		for { // the nominees come first, and are tried again now and then
+			began := time.Now()
+			if s.ScheduleOne(ctx); len(l.takeCalls()) == 0 {
+				<-bound
+				return time.Since(began)
+			}
+		}
+	}
+	bindNext()
+	return bindNext
 }

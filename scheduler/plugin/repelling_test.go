@@ -93,9 +93,11 @@ func TestARepelledPodEvictsOnlyOutsideTheZone(t *testing.T) {
 		return s
 	}
 	for name, path := range paths {
+		if name == "internal error" { // only the library knows the rule; see TestNobodyIsRepelledAfterAnInternalError
+			continue
+		}
 		inVirtualTime(t, name, func(t *testing.T) {
 			s := full()
-			s.nodes = append(s.nodes, node("n3", 0)) // one path puts a pod there
 			path(&s)
 			b := newPolicyBench(t, s)
 			b.wantEvicts(shunning("web", "zone", urgent("db")), "n1", "batch")
@@ -116,6 +118,19 @@ func TestARepelledPodEvictsOnlyOutsideTheZone(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNobodyIsRepelledAfterAnInternalError(t *testing.T) {
+	inVirtualTime(t, "", func(t *testing.T) {
+		s := twoZones()
+		s.nodes = append(s.nodes, node("n3", 0))
+		paths["internal error"](&s)
+		b := newPolicyBench(t, s)
+		b.wantEvicts(shunning("web", "zone", urgent("db")), "n1", "batch")
+		if !b.passes(webPod("web", "", 500), "n4") {
+			t.Error("web is kept off n4")
+		}
+	})
 }
 
 func TestARepelledPodIsToldWhy(t *testing.T) {
