@@ -88,6 +88,9 @@ func BenchmarkBindingBesideNominees(b *testing.B) {
 
 // besideNominees returns a function that binds the next pod of web and times that, while higher nominees wait for their victims.
 func (l *loop) besideNominees(nominees int, constrain func(*v1.Pod)) (bindNext func() time.Duration) {
+	if most := 5 * *loopNodes; l.b.N >= most {
+		l.b.Fatalf("set -benchtime to less than %dx, or raise -nodes: the pods would not fit", most)
+	}
 	for i := range nominees {
 		node := fmt.Sprint("n", i)
 		nominee := nominatedTo(node, pod(fmt.Sprint("nominee-", i), "", 100, 1000, 0))

@@ -45,6 +45,9 @@ func (c *closure) holdsIn(cycle any) bool { return c != nil && (c.cycle == nil |
 // itself cannot keep the closure: a node that has nominees is filtered on a clone, so each would ask the library again.
 func identityOf(cycle fwk.CycleState) any {
 	if group := cycle.GetPodGroupSchedulingCycle(); group != nil {
+		for group.GetParentPlacementCycleState() != nil { // each child of a composite group has a state of its own
+			group = group.GetParentPlacementCycleState().GetPodGroupSchedulingCycle()
+		}
 		return group
 	}
 	if shared, err := cycle.Read(framework.PodsToActivateKey); err == nil {

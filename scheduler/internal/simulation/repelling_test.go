@@ -11,6 +11,9 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	featuregatetesting "k8s.io/component-base/featuregate/testing"
+	"k8s.io/kubernetes/pkg/features"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 
 	"example.com/preemption/scheduler/plugin"
@@ -135,6 +138,32 @@ func TestAReplacementKeepsOutOfItsPreemptorsDomain(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A composite group arrives while the victim stops. Only its second child has to keep out of the first zone.
+func TestEachChildOfACompositeGroupIsRepelledByItself(t *testing.T) {
+	featuregatetesting.SetFeatureGatesDuringTest(t, utilfeature.DefaultFeatureGate, featuregatetesting.FeatureOverrides{
+		features.GenericWorkload: true, features.TopologyAwareWorkloadScheduling: true, features.CompositePodGroup: true})
+	feud{}.play(t, func(p *play) func() {
+		urgent, api, web := service("urgent", 5000, 4000, 30), service("api", 10, 500, 30), service("web", 10, 500, 30)
+		urgent.spec, urgent.nodeSelector = keepingAwayFrom(v1.LabelTopologyZone, "web"), map[string]string{v1.LabelHostname: "node0"}
+		p.addOldPod(service("batch", 10, 500, 30), p.addZonedNode("first"), time.Hour)
+		p.addZonedNode("first")
+		p.addZonedNode("second")
+		return func() {
+			p.addPod(urgent)
+			p.in(5, func() {
+				(&farm{play: p}).composite("shop", api, web)
+				for _, w := range []*workload{api, api, web, web} {
+					p.addPod(w)
+				}
+			})
+		}
+	}, func(p *play) {
+		if p.pods["api-02"].Spec.NodeName != "node1" || p.pods["web-02"].Spec.NodeName != "node2" || p.longestPending("urgent") > 35 {
+			t.Errorf("want api in the first zone, web in the second, and urgent to start:\n%s", p.story())
+		}
+	})
 }
 
 // The victim takes ten minutes to stop, and its replacement can run only in the zone that urgent has closed.
