@@ -61,8 +61,12 @@ func BenchmarkBindingBesideNominees(b *testing.B) {
 		{"many-unrelated", *loopNodes / 2, func(p *v1.Pod) { shunning("other", v1.LabelHostname, p) }},
 		{"one-avoids", 1, func(p *v1.Pod) { shunning("web", v1.LabelHostname, p) }},
 		{"many-avoid", *loopNodes / 2, func(p *v1.Pod) { shunning("web", v1.LabelHostname, p) }},
-		{"one-spreads", 1, spreadOverZones},
-		{"many-spread", *loopNodes / 2, spreadOverZones},
+		{"many-spread", *loopNodes / 2, func(p *v1.Pod) { // with too few domains, each may have only the nominee
+			p.Labels["app"], p.Spec.TopologySpreadConstraints = "web", []v1.TopologySpreadConstraint{{TopologyKey: v1.LabelHostname,
+				MaxSkew: 1, MinDomains: new(int32(1e6)), WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: selecting("web")}}
+		}},
+		{"one-spread-has-room", 1, spreadOverZones},
+		{"many-spreads-have-room", *loopNodes / 2, spreadOverZones},
 	} {
 		for _, batches := range []bool{false, true} {
 			b.Run(fmt.Sprintf("nominees=%s/batches=%t", c.name, batches), func(b *testing.B) {
@@ -86,23 +90,17 @@ func BenchmarkBindingBesideNominees(b *testing.B) {
 	}
 }
 
-// besideNominees returns a function that binds the next pod of web and times that, while higher nominees wait for their victims.
+// besideNominees returns a function that binds the next pod of web and times that, while higher nominees wait.
 func (l *loop) besideNominees(nominees int, constrain func(*v1.Pod)) (bindNext func() time.Duration) {
-	if most := 5 * *loopNodes; l.b.N >= most {
-		l.b.Fatalf("set -benchtime to less than %dx, or raise -nodes: the pods would not fit", most)
-	}
 	for i := range nominees {
-		node := fmt.Sprint("n", i)
-		nominee := nominatedTo(node, pod(fmt.Sprint("nominee-", i), "", 100, 1000, 0))
+		nominee := nominatedTo(fmt.Sprint("n", i), pod(fmt.Sprint("nominee-", i), "", 100, 1000, 0))
 		constrain(nominee)
+		nominee.Spec.SchedulingGates = []v1.PodSchedulingGate{{Name: "example.com/wait"}} // so that only the pods of web have cycles
 		l.add(nominee)
-		l.add(endingIn(time.Hour, pod(fmt.Sprint("victim-", i), node, 0, 1000, 0)))
 	}
 	for i := range l.b.N + 1 {
 		l.add(webPod(fmt.Sprint("new-", i), "", 10))
 	}
-	// The fake's watch would overflow with the pods' conditions.
-	l.client.PrependReactor("patch", "pods", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, nil })
 	bound := make(chan struct{})
 	l.client.PrependReactor("create", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 		bound <- struct{}{}
@@ -111,13 +109,12 @@ func (l *loop) besideNominees(nominees int, constrain func(*v1.Pod)) (bindNext f
 	ctx := klog.NewContext(l.b.Context(), logr.Discard())
 	s := l.newScheduler(ctx, `{}`)
 	bindNext = func() time.Duration {
-		for { // the nominees come first, and are tried again now and then
-			began := time.Now()
-			if s.ScheduleOne(ctx); len(l.takeCalls()) == 0 {
-				<-bound
-				return time.Since(began)
-			}
+		began := time.Now()
+		if s.ScheduleOne(ctx); len(l.takeCalls()) > 0 {
+			l.b.Fatal("a pod does not fit: lower -benchtime, or raise -nodes")
 		}
+		<-bound
+		return time.Since(began)
 	}
 	bindNext()
 	return bindNext

@@ -120,6 +120,33 @@ func TestARepelledPodEvictsOnlyOutsideTheZone(t *testing.T) {
 	}
 }
 
+// No time passes, so each replica could get the answer of the one before it.
+func TestAReplicaGetsNoOutdatedAnswer(t *testing.T) {
+	inVirtualTime(t, "a new nominee", func(t *testing.T) {
+		s := twoZones()
+		s.nodes, s.pods = append(s.nodes, node("n3", 2000)), append(s.pods, pod("cheap", "n3", -1, 2000, 1))
+		b := newPolicyBench(t, s)
+		b.wantEvicts(urgent("plain"), "n3", "cheap")
+		first := b.passes(webPod("web-1", "", 500), "n4")
+		b.wantEvicts(shunning("web", "zone", pod("db", "", 50, 2000, 0)), "n1", "batch")
+		if !first || b.passes(webPod("web-2", "", 500), "n4") || b.passes(webPod("web-3", "", 500), "n4") {
+			t.Error("want n4 to take only the first replica")
+		}
+	})
+	inVirtualTime(t, "a spread that had room for one", func(t *testing.T) {
+		s, db := twoZones(), urgent("db")
+		db.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{
+			{TopologyKey: "zone", MaxSkew: 1, WhenUnsatisfiable: v1.DoNotSchedule, LabelSelector: selecting("web")}}
+		b := newPolicyBench(t, s)
+		b.wantEvicts(db, "n1", "batch")
+		first := b.passes(webPod("web-1", "", 100), "n4")
+		b.replacePods(s.nodes, append(s.pods, webPod("web-1", "n4", 100))...)
+		if !first || b.passes(webPod("web-2", "", 100), "n4") {
+			t.Error("want n4 to take only the first replica")
+		}
+	})
+}
+
 func TestNobodyIsRepelledAfterAnInternalError(t *testing.T) {
 	inVirtualTime(t, "", func(t *testing.T) {
 		s := twoZones()

@@ -18,6 +18,7 @@ import (
 type presentNominees struct {
 	mu    sync.Mutex
 	byUID map[types.UID]presentNominee
+	notes int // how often a nominee has come or changed
 }
 
 type presentNominee struct {
@@ -33,6 +34,7 @@ func (n *presentNominees) note(pod *v1.Pod) {
 	defer n.mu.Unlock()
 	if n.byUID != nil { // nothing would prune them without Enforce
 		n.byUID[pod.UID] = x
+		n.notes++
 	}
 }
 
@@ -59,6 +61,12 @@ func (n *presentNominees) isEmpty() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return len(n.byUID) == 0
+}
+
+func (n *presentNominees) countNotes() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.notes
 }
 
 // thatMayRepel returns the higher nominees that select one of the pods, or that one of them selects. The pods have one priority.

@@ -28,6 +28,7 @@ type closure struct {
 	cycle   any // from identityOf; nil during an attempt, whose dry runs make cycles of their own
 	domains map[types.UID]closedDomains
 	by      sets.Set[types.UID] // the nominees that may have closed them
+	isFinal bool                // binding the first pod would close nothing more to its replicas
 }
 
 type closedDomains interface {
@@ -74,7 +75,7 @@ func (d *Decider) closureIn(cycle fwk.CycleState, pod *v1.Pod) *closure {
 	}
 	c := closure{}
 	if !d.present.isEmpty() {
-		c = d.findClosure(d.scheduledWith(pod))
+		c = d.findOrReuse(d.scheduledWith(pod))
 	}
 	c.cycle = id
 	d.closure.Store(&c)
@@ -88,7 +89,7 @@ func (d *Decider) findClosure(pods []*v1.Pod) closure {
 	}
 	c := closure{by: d.present.thatMayRepel(pods)}
 	if len(c.by) == 0 {
-		return closure{}
+		return closure{isFinal: true}
 	}
 	if objects := &d.state.objects; objects.corrected == nil { // the cluster that is built now will serve the attempts too
 		objects.corrected = d.evictions.ledger.Budgets()
@@ -100,6 +101,7 @@ func (d *Decider) findClosure(pods []*v1.Pod) closure {
 	if len(c.domains) == 0 {
 		return closure{}
 	}
+	c.isFinal = d.state.closesAll(c, pods[0])
 	return c
 }
 
