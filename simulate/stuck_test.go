@@ -84,6 +84,19 @@ func TestAVictimThatIsStuckOnlyAfterTheFirstRetryIsGivenUp(t *testing.T) {
 	}
 }
 
+// The run does not settle before a pod arrives at one o'clock. kube-scheduler would wait for the victim for ever.
+func TestALaterArrivalDoesNotDelayTheRetryAfterAStuckVictim(t *testing.T) {
+	for asKubeScheduler, want := range map[bool]time.Time{false: noon.Add(5*time.Minute + time.Minute), true: {}} {
+		w := besideOtherVictim(t, true)
+		state := w.Cluster.State()
+		state.AsKubeScheduler = asKubeScheduler
+		w.Cluster, w.Arrivals = fixture.NewCluster(t, state), []simulate.Arrival{{At: time.Hour, Pod: &preemption.Pod{Name: "tiny"}}}
+		if got := mustRun(t, w).Cluster().Pod("", "urgent").Start; !got.Equal(want) {
+			t.Errorf("with AsKubeScheduler %t, the pod starts at %v, want %v", asKubeScheduler, got, want)
+		}
+	}
+}
+
 // An arrival makes the preemptor decide again while its victim has time left.
 func TestAFixedTimeMakesNoHealthyVictimStuck(t *testing.T) {
 	w := besideOtherVictim(t, false)
