@@ -14,8 +14,14 @@ func restartedJobs() (scenes []*Scene) {
 			restartedJob("a gang restarts in a new group"+after, nodes, pods, period, "train", "again"),
 			restartedJob("single tasks restart"+after, nodes, pods, period, "", ""))
 	}
-	// These only look like restarts that are worth a wait, so the new pods have to evict.
 	for _, c := range []struct{ who, oldGroup, newGroup string }{{"a gang", "train", "again"}, {"single tasks", "", ""}} {
+		// A lower pod that started in an old pod's room would have to be evicted.
+		crowded := restartedJob("lower pods are pending beside the restart of "+c.who, nodes, pods, grace, c.oldGroup, c.newGroup)
+		backlog := replicas("backlog", pods)
+		backlog.Priority, backlog.Arrives, backlog.NeverStarts = low, 0, true
+		crowded.Batches = append(crowded.Batches, backlog)
+
+		// These two only look like restarts that are worth a wait, so the new pods have to evict.
 		hangs := restartedJob("the old pods of "+c.who+" hang", nodes, pods, grace, c.oldGroup, c.newGroup)
 		hangs.Nodes, hangs.LeastVictims, hangs.MostVictims = nodesInZones(nodes, 10, pods), pods, pods
 		hangs.Batches[1].StartsWithin += stuckRound
@@ -23,7 +29,7 @@ func restartedJobs() (scenes []*Scene) {
 		other := restartedJob("another job stops slowly beside "+c.who, nodes, pods, slow, c.oldGroup, c.newGroup)
 		other.Batches[0].Owner, other.LeastVictims, other.MostVictims = "other", pods, pods
 		other.Batches[1].StartsWithin = grace + slack
-		scenes = append(scenes, hangs, other)
+		scenes = append(scenes, crowded, hangs, other)
 	}
 	return scenes
 }
