@@ -50,7 +50,7 @@ func lifeName(name string, life int) string { return fmt.Sprintf("%s~%d", name, 
 
 func pendingCopy(of *preemption.Pod) *preemption.Pod {
 	p := *of
-	p.NodeName, p.NominatedNode = "", ""
+	p.NodeName, p.NominatedNode, p.EvictedFor = "", "", ""
 	p.Start, p.Termination, p.TerminatesAt = time.Time{}, preemption.NotTerminating, time.Time{}
 	return &p
 }

@@ -153,6 +153,16 @@ func TestTheStartOfARunDecidesWhoIsStuck(t *testing.T) {
 	}
 }
 
+func TestAReplacementWasEvictedForNobody(t *testing.T) {
+	victim := &preemption.Pod{
+		Name: "db-0", NodeName: "first", Owner: preemption.Owner{Kind: "StatefulSet", Name: "db"},
+		Termination: preemption.TerminatingByPreemption, EvictedFor: "a decision",
+	}
+	if got := simulate.Recreate(victim, victim, 2).Pod.EvictedFor; got != "" {
+		t.Errorf("the replacement has EvictedFor %q", got)
+	}
+}
+
 func TestAPodThatNeverRunsNamesItsStuckVictim(t *testing.T) {
 	for _, asKubeScheduler := range []bool{false, true} {
 		w := stuckWorld(t, 1, []*preemption.Pod{sized("old", "n1", 0, 4)}, "old")
