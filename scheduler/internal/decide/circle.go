@@ -15,17 +15,29 @@ import (
 // Without Filter nothing keeps a victim's replacement out of the preemptor's domain, so the preemptor would evict that too, and
 // so on. Such a replacement refills the room although it leaves the capacity alone, and it may be on another node.
 
-// mostReturns is how often replacements may come back before that counts as a circle. If the preemptor evicts again at once,
-// its terminating victims often leave the next replacement no room. A back-off would prevent that.
-const mostReturns = 2
+// If the preemptor evicts again at once, its terminating victims often leave the next replacement no room, and it starts. A back-off
+// would prevent that. So it is a circle only once replacements have come back more than so often, and for longer than so long.
+const (
+	mostReturns   = 2
+	longestFlurry = 30 * time.Second
+)
+
+// returns are the times that replacements have undone a preemptor's room.
+type returns struct {
+	count int
+	first time.Time
+}
 
 // goesInCircles is told of a room that a replacement has undone.
 func (p *preemptor) goesInCircles(r *room) bool {
+	if p.returns.count == 0 {
+		p.returns.first = time.Now()
+	}
 	if !r.undone {
 		r.undone = true
-		p.undoneRooms++
+		p.returns.count++
 	}
-	return p.undoneRooms > mostReturns
+	return p.returns.count > mostReturns && time.Since(p.returns.first) > longestFlurry
 }
 
 func (d *Decider) backOffInCircle(ctx context.Context, p *preemptor, r *room) {

@@ -51,7 +51,7 @@ type preemptor struct {
 	// Only attempts use these too.
 	metStuck     bool // one of its own victims has got stuck
 	lostRoom     bool // it has lost a node that it had begun to clear
-	undoneRooms  int  // see goesInCircles
+	returns      returns
 	firstRefused time.Time
 	endOfWaits   time.Time           // zero until it first waits for terminating pods
 	pace         pace                // of a group

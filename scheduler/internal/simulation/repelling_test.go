@@ -197,7 +197,8 @@ func TestARepelledPodStartsWhenTheNominationEnds(t *testing.T) {
 	}
 }
 
-// Twelve minutes have 24 grace periods. The back-offs leave time for seven decisions.
+// Twelve minutes have 24 grace periods. The back-offs leave time for seven decisions. The circle of a spread ends by itself
+// within seconds, once the terminating victims fill the domain.
 func TestWithoutTheFilterACircleSlowsDown(t *testing.T) {
 	for name, f := range feuds() {
 		if f.withoutFilter = true; f.leaderChanges {
@@ -205,7 +206,10 @@ func TestWithoutTheFilterACircleSlowsDown(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			f.play(t, f.scene, func(p *play) {
-				if len(p.victims) > 7*max(1, f.gang) {
+				if f.spread && p.longestPending("urgent") > 35 {
+					t.Errorf("a back-off has kept the pod from starting:\n%s", p.story())
+				}
+				if !f.spread && len(p.victims) > 7*max(1, f.gang) {
 					t.Errorf("%d victims:\n%s", len(p.victims), p.story())
 				}
 				// The message for a gang is in the condition of its PodGroup.
