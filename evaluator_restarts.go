@@ -76,7 +76,7 @@ func (r *ruleSet) awaitOldPods(c *Cluster, members []*Pod) {
 	}
 	hooks, forOthers := *r.Evaluator, r.WaitFor
 	hooks.WaitFor = func(p *Pod, victims []*Pod) bool { return isAwaited(p) || forOthers != nil && forOthers(p, victims) }
-	if r.mode.follows(waitingIsFree) {
+	if r.mode.follows(waitingIsFree) && highestPriority(members) < criticalPriority { // its caller may limit a critical job's wait
 		hooks.alsoEligible(isAwaited)
 	}
 	r.Evaluator = &hooks

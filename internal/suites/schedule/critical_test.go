@@ -43,3 +43,29 @@ func TestACriticalGangEvictsOnceBesideSlowPods(t *testing.T) {
 		s.after(5 * time.Second).expect("")
 	})
 }
+
+// The deleted pod is due in five seconds, and the running one may take 30.
+func TestACriticalPodWaitsIfThatIsSooner(t *testing.T) {
+	for _, quick := range []int32{0, 5} {
+		withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+			s := prepare(newScene(t, 2, deleted(pod("quick", quick, "n0"), noon.Add(5*time.Second)), pod("low", 1, "n1"), pod("agent", critical, "")))
+			s.expect("")
+			s.after(16 * time.Second).expect("stop low") // it hangs
+		})
+	}
+}
+
+func TestACriticalGangCountsOnADeletedPodThatItNeeds(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		s := prepare(newScene(t, 2, deleted(pod("slow", 1, "n0"), noon.Add(time.Minute)), pod("low", 1, "n1")))
+		s.gang(preemption.PodGroup{Name: "agents"}, 2, critical)
+		s.expect("stop low")
+	})
+}
+
+// A platform has lost the victim's mark, so it looks like any deleted pod.
+func TestACriticalPodDoesNotEvictAgainBesideItsUnmarkedVictim(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		prepare(newScene(t, 2, deleted(pod("victim", 1, "n0"), noon.Add(30*time.Second)), pod("low", 1, "n1"), pod("agent", critical, ""))).expect("")
+	})
+}
