@@ -16,6 +16,7 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/kube"
+	"example.com/preemption/kube/stable"
 )
 
 // before runs a change once, while the scheduler's first request to remove a pod is on its way.
