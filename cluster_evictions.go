@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -25,56 +26,54 @@ func (c *Cluster) jobOf(p *Pod) jobKey {
 	return jobKey{pod: objectKey{p.Namespace, p.Name}, uid: p.UID}
 }
 
-// asPreemptor goes by the pod even in a gang, because a group's name outlives a run of its job.
+// asPreemptor goes by the pod even in a gang, because a group's name outlives a run of its job. Without a UID, the group at
+// least tells some runs apart.
 func (p *Pod) asPreemptor() evictedfor.Preemptor {
-	return evictedfor.PreemptorNamed(p.Namespace, p.Name, p.UID)
+	return evictedfor.PreemptorNamed(p.Namespace, p.Name, cmp.Or(p.UID, p.Group))
 }
 
 // nameDecision returns the EvictedFor of some victims. A preemptor can evict the same pods twice only if they have run again in
 // between. Counting those events, and not the decisions, gives a rebuilt cluster the values of one that was kept.
-func (c *Cluster) nameDecision(preemptor *Pod, victims []int32) string {
+func (c *Cluster) nameDecision(first, last *Pod, victims []int32) string {
 	details := []string{strconv.FormatInt(startOf(c.now), 10), strconv.FormatUint(c.evictionsTakenBack, 10)}
 	for _, id := range victims {
 		p := c.pods.at(id).pod
 		details = append(details, p.Namespace, p.Name, p.UID)
 	}
-	return preemptor.asPreemptor().Decision(details...)
+	return evictedfor.Decision(first.asPreemptor(), last.asPreemptor(), details...)
 }
 
 // A victimIndex has the evicted pods that name a preemptor.
 type victimIndex struct {
-	preemptorOf map[int32]evictedfor.Preemptor // as they were entered, because a caller may change a pod in place
-	victimsOf   map[evictedfor.Preemptor]idSet
+	preemptorsOf map[int32][]evictedfor.Preemptor // as they were entered, because a caller may change a pod in place
+	victimsOf    map[evictedfor.Preemptor]idSet
 }
 
 func newVictimIndex() victimIndex {
-	return victimIndex{make(map[int32]evictedfor.Preemptor), make(map[evictedfor.Preemptor]idSet)}
+	return victimIndex{make(map[int32][]evictedfor.Preemptor), make(map[evictedfor.Preemptor]idSet)}
 }
 
 func (x victimIndex) clone() victimIndex {
-	return victimIndex{maps.Clone(x.preemptorOf), cloneValues(x.victimsOf, maps.Clone)}
+	return victimIndex{maps.Clone(x.preemptorsOf), cloneValues(x.victimsOf, maps.Clone)}
 }
 
 func (x victimIndex) add(id int32, victim *Pod) {
-	preemptor, isNamed := evictedfor.PreemptorOf(victim.EvictedFor)
-	if !isNamed {
-		return
+	named := evictedfor.PreemptorsOf(victim.EvictedFor)
+	for _, p := range named {
+		if x.victimsOf[p] == nil {
+			x.victimsOf[p] = make(idSet)
+		}
+		x.preemptorsOf[id], x.victimsOf[p][id] = named, struct{}{}
 	}
-	if x.victimsOf[preemptor] == nil {
-		x.victimsOf[preemptor] = make(idSet)
-	}
-	x.preemptorOf[id], x.victimsOf[preemptor][id] = preemptor, struct{}{}
 }
 
 func (x victimIndex) remove(id int32) {
-	preemptor, isNamed := x.preemptorOf[id]
-	if !isNamed {
-		return
+	for _, p := range x.preemptorsOf[id] {
+		if delete(x.victimsOf[p], id); len(x.victimsOf[p]) == 0 {
+			delete(x.victimsOf, p)
+		}
 	}
-	delete(x.preemptorOf, id)
-	if delete(x.victimsOf[preemptor], id); len(x.victimsOf[preemptor]) == 0 {
-		delete(x.victimsOf, preemptor)
-	}
+	delete(x.preemptorsOf, id)
 }
 
 // hasVictims reports whether pods that were evicted for one of these are still terminating.
@@ -83,7 +82,7 @@ func (c *Cluster) hasVictims(preemptors []*Pod) bool {
 		slices.ContainsFunc(preemptors, func(p *Pod) bool { return c.byPreemptor.victimsOf[p.asPreemptor()] != nil })
 }
 
-// withStartedMembers adds the running pods of a gang's groups. The member that a decision names may have started before the others.
+// withStartedMembers adds the running pods of a gang's groups. The members that a decision names may have started before the others.
 func (c *Cluster) withStartedMembers(members []*Pod) []*Pod {
 	all, seen := slices.Clip(members), make(map[objectKey]bool)
 	for _, m := range members {
@@ -160,13 +159,13 @@ func sharesDecisions(p, with *Pod) bool {
 
 // jobThatEvicted returns the nominated pod or gang for which a victim was evicted, or zero if there is none.
 func (c *Cluster) jobThatEvicted(victim *Pod) jobKey {
-	preemptor, isNamed := evictedfor.PreemptorOf(victim.EvictedFor)
+	named := evictedfor.PreemptorsOf(victim.EvictedFor)
 	var nominees []*Pod
 	for id := range c.nominations {
 		nominees = append(nominees, c.pods.at(id).pod)
 	}
 	for _, p := range c.withStartedMembers(nominees) {
-		if isNamed && p.asPreemptor() == preemptor {
+		if slices.Contains(named, p.asPreemptor()) {
 			return c.jobOf(p)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -29,21 +31,32 @@ func digest(parts ...string) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// A value is the preemptor and the decision, each in so many hexadecimal digits. Victims keep it across an upgrade.
+// A value is one or two preemptors and then the decision, each in so many hexadecimal digits. Victims keep it across an upgrade.
 const digits = 16
 
 // Decision returns the value for the victims of one decision. The details have to tell it from the preemptor's others.
-func (p Preemptor) Decision(details ...string) string {
-	return fmt.Sprintf("%0*x%0*x", digits, uint64(p), digits, digest(details...))
+// A gang is named by its first and last member, so that replacing one member does not make it a new gang.
+func Decision(first, last Preemptor, details ...string) string {
+	var value []byte
+	for _, p := range slices.Compact([]Preemptor{first, last}) {
+		value = fmt.Appendf(value, "%0*x", digits, uint64(p))
+	}
+	return string(fmt.Appendf(value, "%0*x", digits, digest(details...)))
 }
 
-// PreemptorOf reports false for a value that no decision has written.
-func PreemptorOf(value string) (Preemptor, bool) {
-	if len(value) != 2*digits {
-		return 0, false
+// PreemptorsOf returns none for a value that no decision has written.
+func PreemptorsOf(value string) (named []Preemptor) {
+	if len(value) != 2*digits && len(value) != 3*digits {
+		return nil
 	}
-	p, err := strconv.ParseUint(value[:digits], 16, 64)
-	return Preemptor(p), err == nil
+	for ; len(value) > digits; value = value[digits:] {
+		p, err := strconv.ParseUint(value[:digits], 16, 64)
+		if err != nil {
+			return nil
+		}
+		named = append(named, Preemptor(p))
+	}
+	return named
 }
 
 const opening, closing = " (decision ", ")"
@@ -93,16 +106,17 @@ const Refusal = "it evicts nobody more, because victims of three of its decision
 // counts from when it is made, because otherwise all would make theirs before the first is stuck.
 func (d Decisions) AreUsedUp(siblings iter.Seq[Decisions]) bool {
 	further := d.Stuck() - 1
-	if further < 0 {
-		return false
+	if further < 0 || further >= furtherDecisions {
+		return further > 0
 	}
+	ofSiblings := make(map[string]bool) // two members of another gang have the same decisions
 	for other := range siblings {
-		if further >= furtherDecisions {
-			break
+		if other.Stuck() == 0 {
+			continue
 		}
-		if other.Stuck() > 0 {
-			further += len(other) - 1
+		for _, value := range slices.Sorted(maps.Keys(other))[1:] { // any one may stand for the first
+			ofSiblings[value] = true
 		}
 	}
-	return further >= furtherDecisions
+	return further+len(ofSiblings) >= furtherDecisions
 }

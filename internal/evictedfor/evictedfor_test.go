@@ -9,17 +9,20 @@ import (
 func TestTheFormatStays(t *testing.T) {
 	const want = "0f1064e1604fc7e1fa3d43904d346cac"
 	preemptor := PreemptorNamed("shop", "web-1", "uid")
-	if got := preemptor.Decision("victim"); got != want {
+	if got := Decision(preemptor, preemptor, "victim"); got != want {
 		t.Errorf("the value is %s, want %s", got, want)
 	}
-	if got, isNamed := PreemptorOf(want); !isNamed || got != preemptor {
-		t.Errorf("the preemptor is %x, want %x", got, preemptor)
+	if got := PreemptorsOf(want); !slices.Equal(got, []Preemptor{preemptor}) {
+		t.Errorf("the preemptors are %x, want %x", got, preemptor)
+	}
+	if got := PreemptorsOf(Decision(1, 2)); !slices.Equal(got, []Preemptor{1, 2}) {
+		t.Errorf("a gang's preemptors are %x", got)
 	}
 }
 
 func TestAForeignValueNamesNoPreemptor(t *testing.T) {
 	for _, value := range []string{"", "1", "a decision of another scheduler."} {
-		if _, isNamed := PreemptorOf(value); isNamed {
+		if PreemptorsOf(value) != nil {
 			t.Errorf("%q names a preemptor", value)
 		}
 	}
@@ -51,10 +54,11 @@ func TestAreUsedUp(t *testing.T) {
 		"no victim of its own is stuck":            {healthy, []Decisions{three}, false},
 		"the third decision":                       {two, nil, false},
 		"the fourth decision":                      {three, nil, true},
-		"siblings have made only their first":      {two, []Decisions{one, one, one}, false},
+		"siblings have made only their first":      {two, []Decisions{one, {"x": true}, {"y": true}}, false},
 		"a sibling has made one further decision":  {one, []Decisions{two}, false},
 		"each of the two has made one":             {two, []Decisions{two}, true},
-		"two further decisions are under way":      {one, []Decisions{underWay, underWay}, true},
+		"two further decisions are under way":      {one, []Decisions{underWay, {"x": true, "y": false}}, true},
+		"two members of one other gang":            {one, []Decisions{two, two}, false},
 		"a sibling has decided again for its room": {one, []Decisions{healthy}, false},
 	} {
 		if got := tt.own.AreUsedUp(slices.Values(tt.siblings)); got != tt.want {

@@ -152,3 +152,38 @@ func TestAGangKeepsTheDecisionsOfAMemberThatHasStarted(t *testing.T) {
 	s.play(15 * time.Minute)
 	s.want(6, members[0])
 }
+
+func TestOnlyAGangWhoseMembersAreAllNewIsANewRun(t *testing.T) {
+	for name, tt := range map[string]struct {
+		replaced []int
+		victims  int
+	}{"the first": {[]int{0}, 9}, "the second": {[]int{1}, 9}, "the last": {[]int{2}, 9}, "all": {[]int{0, 1, 2}, 18}} {
+		t.Run(name, func(t *testing.T) {
+			s := newPlatform(t, 30)
+			s.fill("")
+			members := s.job(inGroup("train", sized(8, "train", 9, "")), 3)
+			s.ends = neverEnds
+			s.play(15 * time.Minute)
+			for _, i := range tt.replaced {
+				s.change(members[i].Name, func(p *preemption.Pod) { p.UID += "-again" })
+			}
+			s.play(15 * time.Minute)
+			s.want(tt.victims)
+		})
+	}
+}
+
+func TestWithoutUIDsANewGroupIsANewRun(t *testing.T) {
+	s := newPlatform(t, 10)
+	s.fill("")
+	s.ends = neverEnds
+	for i, run := range []string{"monday", "tuesday"} {
+		worker := inGroup(run, sized(8, "worker", 9, ""))
+		worker.UID = ""
+		s.must(s.SetPodGroup(&preemption.PodGroup{Name: run, DisruptionMode: preemption.DisruptAll}))
+		s.add(worker)
+		s.play(15 * time.Minute)
+		s.want(3 * (i + 1))
+		s.must(s.RemovePod("", "worker"))
+	}
+}

@@ -41,7 +41,8 @@ func (r *round) nameDecision() {
 	for _, victim := range r.victims {
 		details = append(details, string(victim.UID))
 	}
-	r.evictedFor = asPreemptor(r.owner.turn().pods[0]).Decision(details...)
+	members := r.owner.turn().pods
+	r.evictedFor = evictedfor.Decision(asPreemptor(members[0]), asPreemptor(members[len(members)-1]), details...)
 	r.d.siblings.chosen.add(r)
 }
 
@@ -110,7 +111,7 @@ func (d *Decider) victimsByPreemptor() map[evictedfor.Preemptor][]chosenVictim {
 	maps.Copy(victims, d.leavingVictims())
 	byPreemptor := map[evictedfor.Preemptor][]chosenVictim{}
 	for _, v := range victims {
-		if p, isNamed := evictedfor.PreemptorOf(v.evictedFor); isNamed {
+		for _, p := range evictedfor.PreemptorsOf(v.evictedFor) {
 			byPreemptor[p] = append(byPreemptor[p], v)
 		}
 	}

@@ -37,7 +37,8 @@ func TestThePluginsPodStopsAfterThreeStuckDecisions(t *testing.T) {
 	cluster := func(preemptor string, decisions int) string {
 		docs := c.node("b1") + c.running("web-1", "b1", 1, 4, 2*time.Hour, "") + podDoc("api-1", "Deployment", "", 100, 4, "")
 		for i := range decisions {
-			node, value := fmt.Sprint("a", i), evictedfor.PreemptorNamed("default", preemptor, preemptor).Decision(fmt.Sprint(i))
+			named := evictedfor.PreemptorNamed("default", preemptor, preemptor)
+			node, value := fmt.Sprint("a", i), evictedfor.Decision(named, named, fmt.Sprint(i))
 			docs += c.node(node) + strings.Replace(c.victim("hangs-"+node, node, 1, 4, time.Hour), "PreemptionByScheduler",
 				fmt.Sprintf("PreemptionByScheduler, message: %q", "default-scheduler"+evictedfor.Note(value)+": preempting"), 1)
 		}
