@@ -69,3 +69,13 @@ func TestACriticalPodDoesNotEvictAgainBesideItsUnmarkedVictim(t *testing.T) {
 		prepare(newScene(t, 2, deleted(pod("victim", 1, "n0"), noon.Add(30*time.Second)), pod("low", 1, "n1"), pod("agent", critical, ""))).expect("")
 	})
 }
+
+func TestACriticalPodPrefersAQuickDeletedPodToAVictim(t *testing.T) {
+	withAndWithoutTenants(t, func(t *testing.T, prepare func(*scene) *scene) {
+		s := prepare(newScene(t, 3, deleted(pod("slow", 0, "n0"), noon.Add(time.Minute)), deleted(pod("quick", 1, "n1"), noon.Add(5*time.Second)),
+			pod("low", 2, "n2"), pod("agent", critical, "")))
+		if s.expect(""); len(s.NominatedTo("n1")) != 1 {
+			t.Error("it does not wait on n1")
+		}
+	})
+}
