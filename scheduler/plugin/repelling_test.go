@@ -180,21 +180,25 @@ func TestWithoutFilterOnlyACircleBacksOff(t *testing.T) {
 		p.CreationTimestamp, p.Status.StartTime = metav1.Now(), new(metav1.Now())
 		return p
 	}
+	replacement := func(i int) []*v1.Pod { return []*v1.Pod{owned("web", webPod(fmt.Sprint("web-", i), "n1", 500))} }
+	const slow, quick = 16 * time.Second, 5 * time.Second
 	for name, c := range map[string]struct {
 		next     func(round int) []*v1.Pod
+		period   time.Duration
 		backsOff bool
 	}{
-		"replacements": {func(i int) []*v1.Pod { return []*v1.Pod{owned("web", webPod(fmt.Sprint("web-", i), "n1", 500))} }, true},
+		"replacements": {replacement, slow, true},
+		"replacements for less than half a minute": {replacement, quick, false},
 		"pods of a new workload each time": {func(i int) []*v1.Pod {
 			return []*v1.Pod{owned(fmt.Sprint("web-", i), webPod(fmt.Sprint("web-", i), "n1", 500))}
-		}, false},
+		}, slow, false},
 		"replacements start in another zone, and other pods take the room": {func(i int) []*v1.Pod {
 			first := "n2"
 			if i == 0 {
 				first = "n1"
 			}
 			return []*v1.Pod{owned("web", webPod(fmt.Sprint("web-", i), first, 500)), owned(fmt.Sprint("job-", i), pod(fmt.Sprint("job-", i), "n1", 0, 500, 1))}
-		}, false},
+		}, slow, false},
 	} {
 		for _, path := range []string{"library", "group"} {
 			inVirtualTime(t, name+" "+path, func(t *testing.T) {
@@ -202,18 +206,18 @@ func TestWithoutFilterOnlyACircleBacksOff(t *testing.T) {
 				s.pods, s.plugins, s.features.EnableGenericWorkload = s.pods[1:], withoutFilter, path == "group"
 				b, db := newPolicyBench(t, s), nominatedTo("n1", shunning("web", "zone", urgent("db")))
 				var previous []*v1.Pod
-				for round := range 5 {
+				for round := range 4 {
 					for _, p := range previous {
 						b.fatal(b.pods.Delete(p))
 					}
 					previous = c.next(round)
 					b.replacePods(s.nodes, slices.Concat(s.pods, previous)...)
 					status := b.attempt(path, db)
-					want := c.backsOff && round >= 3
+					want := c.backsOff && round == 3
 					if backsOff := strings.Contains(status.Message(), "enables Preemption under multiPoint"); backsOff != want || (len(b.deleted()) == 0) != want {
 						t.Fatalf("round %d: %v; want a back-off instead of evictions: %t", round, status, want)
 					}
-					time.Sleep(5 * time.Second)
+					time.Sleep(c.period)
 				}
 			})
 		}
