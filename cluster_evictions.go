@@ -1,7 +1,6 @@
 package preemption
 
 import (
-	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -29,7 +28,10 @@ func (c *Cluster) jobOf(p *Pod) jobKey {
 // asPreemptor goes by the pod even in a gang, because a group's name outlives a run of its job. Without a UID, the group at
 // least tells some runs apart.
 func (p *Pod) asPreemptor() evictedfor.Preemptor {
-	return evictedfor.PreemptorNamed(p.Namespace, p.Name, cmp.Or(p.UID, p.Group))
+	if p.UID == "" {
+		return evictedfor.PreemptorNamed(p.Namespace, p.Group+"/"+p.Name, "")
+	}
+	return evictedfor.PreemptorNamed(p.Namespace, p.Name, p.UID)
 }
 
 // nameDecision returns the EvictedFor of some victims. A preemptor can evict the same pods twice only if they have run again in

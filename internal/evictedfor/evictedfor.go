@@ -3,9 +3,9 @@
 package evictedfor
 
 import (
-	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"hash/fnv"
 	"iter"
 	"maps"
 	"slices"
@@ -13,12 +13,18 @@ import (
 	"strings"
 )
 
-// A Preemptor stands for a pod. The victim's owner can read it, so it is a hash, and the pod's UID keeps a guess of the
-// name from being confirmed.
+// A Preemptor stands for a pod. The victim's owner can read it, so it is a hash.
 type Preemptor uint64
 
-// PreemptorNamed returns the Preemptor that stands for a pod.
+// A shorter UID may only count the runs of one pod.
+const uuidLength = 36
+
+// PreemptorNamed returns the Preemptor that stands for a pod. It leaves the name out wherever it can. A victim's event has its
+// preemptor's UID, so with that a guess of the name could be confirmed.
 func PreemptorNamed(namespace, name, uid string) Preemptor {
+	if len(uid) >= uuidLength {
+		return Preemptor(digest(uid))
+	}
 	return Preemptor(digest(namespace, name, uid))
 }
 
@@ -27,8 +33,9 @@ func digest(parts ...string) uint64 {
 	for _, part := range parts {
 		text = append(binary.AppendUvarint(text, uint64(len(part))), part...)
 	}
-	sum := sha256.Sum256(text)
-	return binary.BigEndian.Uint64(sum[:])
+	h := fnv.New64a()
+	h.Write(text)
+	return h.Sum64()
 }
 
 // A value is one or two preemptors and then the decision, each in so many hexadecimal digits. Victims keep it across an upgrade.

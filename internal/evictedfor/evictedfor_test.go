@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// Victims outlive an upgrade. The value is the beginning of what sha256sum prints for the parts, each behind its length.
+// Victims outlive an upgrade. Each half is the FNV-1a of its parts, each behind its length, as a separate program has computed it.
 func TestTheFormatStays(t *testing.T) {
-	const want = "0f1064e1604fc7e1fa3d43904d346cac"
+	const want = "b3b3a850f4079357c2442d75adcd8e41"
 	preemptor := PreemptorNamed("shop", "web-1", "uid")
 	if got := Decision(preemptor, preemptor, "victim"); got != want {
 		t.Errorf("the value is %s, want %s", got, want)
@@ -64,5 +64,17 @@ func TestAreUsedUp(t *testing.T) {
 		if got := tt.own.AreUsedUp(slices.Values(tt.siblings)); got != tt.want {
 			t.Errorf("%s: got %t", name, got)
 		}
+	}
+}
+
+// A victim's event has the UID of its preemptor. If the name were hashed with that, the victim's owner could try names.
+func TestAUUIDKeepsTheNameOutOfTheValue(t *testing.T) {
+	const uuid, another = "0b6c1e0e-5a3b-4f0c-9d55-3f1c2a7e8b01", "0b6c1e0e-5a3b-4f0c-9d55-3f1c2a7e8b02"
+	payroll := PreemptorNamed("secret", "payroll", uuid)
+	if payroll != PreemptorNamed("guess", "wrong", uuid) || payroll == PreemptorNamed("secret", "payroll", another) {
+		t.Error("the value has to depend on the UUID, and on nothing else")
+	}
+	if PreemptorNamed("shop", "web", "1") == PreemptorNamed("shop", "api", "1") {
+		t.Error("two pods whose UIDs only count their runs are one preemptor")
 	}
 }
