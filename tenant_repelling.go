@@ -39,16 +39,9 @@ func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided counte
 		return ruleSet{Evaluator: new(Evaluator)}.newTenancy(context.Background(), c, &Gang{Priority: n.priority, Policy: GangPreempts, Members: n.members})
 	})
 	if avoidsOthers {
-		avoided = n.nominees(func(nominee *Pod) bool { return n.mayAvoid(nominee) && n.givesWayTo(nominee) })
+		avoided = n.nominees(avoidedBy(p), n.givesWayTo)
 	}
 	return avoided, n.repellers()
-}
-
-// mayAvoid reads only labels. It spares most decisions the judging of claims.
-func (n *newcomer) mayAvoid(nominee *Pod) bool {
-	return slices.ContainsFunc(n.constraints().PodAntiAffinity, func(t PodAffinityTerm) bool {
-		return t.Selector != nil && t.Selector.matches(nominee.Labels)
-	})
 }
 
 // givesWayTo reports whether a nominee repels the newcomer. A teammate has to be higher. A nominee of another team repels
@@ -83,8 +76,23 @@ func (n *newcomer) nominee(id int32, passes func(*Pod) bool) (countedNominee, bo
 	return countedNominee{p, node}, node >= 0
 }
 
-func (n *newcomer) nominees(passes func(*Pod) bool) (found countedNominees) {
-	for id := range n.cluster.nominations {
+// avoidedBy returns a pod's anti-affinity for all namespaces, because the filter's view may have other ones than the cluster.
+func avoidedBy(p *Pod) (terms []podTerm) {
+	for _, t := range p.constraints().PodAntiAffinity {
+		term := podTerm{key: t.TopologyKey}
+		if t.Selector != nil {
+			term.selector = t.Selector.listed()
+		}
+		if t.NamespaceSelector == nil && len(t.Namespaces) == 0 {
+			term.namespaces = []string{p.Namespace}
+		}
+		terms = append(terms, term)
+	}
+	return terms
+}
+
+func (n *newcomer) nominees(terms []podTerm, passes func(*Pod) bool) (found countedNominees) {
+	for _, id := range n.cluster.nomineesSelectedBy(terms) {
 		if x, ok := n.nominee(id, passes); ok {
 			found = append(found, x)
 		}
@@ -109,7 +117,7 @@ func (n *newcomer) repellers() (found []repeller) {
 				}
 				i := slices.IndexFunc(spreads, func(s *preparedSpread) bool { return s.servesFor(x.pod) })
 				if i < 0 {
-					started := n.nominees(func(*Pod) bool { return true }).addedTo(topologyOf(n.shown))
+					started := n.nominees(n.cluster.termsOf(x.pod), func(*Pod) bool { return true }).addedTo(topologyOf(n.shown))
 					i, spreads = len(spreads), append(spreads, newPreparedSpread(x.pod, n.shown, started))
 				}
 				if spreads[i].spreads[k].breaksWith(len(keep(n.members, term.matches)), x.node) {
