@@ -249,10 +249,14 @@ func (r *allRun) Cause() Cause { return causeOf(Status{Code: Unschedulable}, r.r
 func prepare(filters []Filter, preemptor *Pod, view View) (Prepared, error) {
 	p, err := all(filters).Prepare(preemptor, view)
 	if err != nil {
-		return nil, fmt.Errorf("preemption: pod %s: prepare: %w", preemptor, err)
+		return nil, preparationError(preemptor, err)
 	}
 	if p == nil {
 		return preparedAll{}, nil
 	}
 	return p, nil
+}
+
+func preparationError(p *Pod, err error) error {
+	return fmt.Errorf("preemption: pod %s: prepare: %w", p, err)
 }
