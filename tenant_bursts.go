@@ -1,6 +1,8 @@
 package preemption
 
 import (
+	"math"
+
 	"slices"
 
 	"example.com/preemption/internal/score"
@@ -18,7 +20,12 @@ func (c *contest) sparingWorkloads(winner *Candidate, orders []Order) *Candidate
 	}
 	cheapest := [depletesDamaged]score.Plan{score.Unreachable, score.Unreachable} // of the alternatives so far
 	beats := func(cost, bound score.Plan) bool { return cost.Reachable() && !c.ties && cost.Compare(bound) <= 0 }
+	limit := c.limit
+	limit.Start = math.MinInt64
 	for node := 0; node < len(f.cluster.slots) && !f.failed; node++ {
+		if _, isWithin := c.leastPods(node, &limit); !isWithin {
+			continue
+		}
 		bound := c.bound(node)
 		if !c.mayTie(bound) {
 			continue
