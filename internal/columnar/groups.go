@@ -15,6 +15,22 @@ import (
 // lower neither the sum, the cost nor the pinned pods. They may change the start, so the bound holds only for orders
 // that compare the number of pods before the start. leastTop and leastViolations hold for any further victims.
 
+// eachIsWorse reports whether each resident of a node with groups would lose even as its only victim. Any set costs at least as
+// much as the victim that it lists first. Among small jobs, that rules out nearly all nodes.
+func (x *search) eachIsWorse(node int, violations int64) bool {
+	r := &x.rows[node]
+	if r.grouped == 0 {
+		return false
+	}
+	for i := len(r.residents) - 1; i >= 0 && r.priorities[i] < x.Priority; i-- {
+		alone := x.cost(r, i)
+		if alone.Violations = violations; !x.worse(&alone, node) {
+			return false
+		}
+	}
+	return true
+}
+
 // mayWinWithGroups reports false if a node cannot do without a group, and Query.MayWin refuses each that might go.
 func (x *search) mayWinWithGroups(node int) bool {
 	r := &x.rows[node]
