@@ -24,7 +24,7 @@ func planOf(t *testing.T) *reclaim.Plan {
 	use.Add(home, one, +1)
 	use.Add(other, []int64{100}, +1)
 	plan := reclaim.NewPlan(use, quota.NewUsage(tree), reclaim.Preemptor{
-		Queue: home, Wanted: one, Evictable: func() []int64 { return one },
+		Queue: home, Wanted: one, MayEvict: func(r int, amount int64) bool { return amount <= one[r] },
 		Teammates: new(problem),
 	})
 	plan.Request(one, +1)
