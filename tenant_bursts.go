@@ -50,6 +50,9 @@ func (c *contest) sparingWorkloads(winner *Candidate, orders []Order) *Candidate
 				cheapest[harm] = cost
 			}
 		}
+		if harmless := cheapest[depletesNone]; harmless.Reachable() && !c.ties && harmless.Violations+harmless.Ended == 0 && (harmless.Own == 0 || c.needsOwn) {
+			limit = limitOf(harmless)
+		}
 	}
 	chosen, err := others.choose(f.ctx)
 	passes := chosen == winner

@@ -77,31 +77,30 @@ func (c *contest) leastPods(node int, limit *score.Score) (least score.Score, is
 	if first == noRunningPod {
 		return least, false
 	}
-	if len(cluster.unitOf) > 0 && table.HasUnits(node) {
-		least.AddPod(int32(first.priority), first.start)
-		return least, least.Compare(limit) <= 0
+	least.AddPod(int32(first.priority), first.start)
+	if isWithin = least.Compare(limit) <= 0; !isWithin || len(cluster.unitOf) > 0 && table.HasUnits(node) {
+		return least, isWithin
 	}
-	priorities, pods := table.Priorities(node), int64(1)
-	for i := len(priorities) - 1; least.Pods < pods; i-- {
-		if i < 0 {
-			return least, false
-		}
+	pods := c.fewestVictims(node)
+	if _, isWithin := c.lastOfRow(node, pods, limit, false); !isWithin { // this spares most nodes the look at their pods' queues
+		return least, false
+	}
+	return c.lastOfRow(node, pods, limit, true)
+}
+
+// lastOfRow returns what so many of a node's least running pods cost, and false if that is above a limit or they are too few.
+func (c *contest) lastOfRow(node int, pods int64, limit *score.Score, skipsBarred bool) (score.Score, bool) {
+	cluster, table := c.fast.cluster, c.fast.cluster.engine.table
+	least, priorities := score.None, table.Priorities(node)
+	for i := len(priorities) - 1; i >= 0 && least.Pods < pods; i-- {
 		id := table.Ref(node, i)
-		if cluster.isLeaving(id) {
+		if cluster.isLeaving(id) || skipsBarred && c.bounds.tenancy.accessTo(id, priorities[i], false) == reclaim.Barred {
 			continue
 		}
-		before := least
 		least.AddPod(priorities[i], table.Start(node, i))
-		switch least.Top = least.Highest; {
-		case least.Compare(limit) > 0:
-			return least, false
-		case t.accessTo(id, priorities[i], false) == reclaim.Barred:
-			least = before
-		case least.Pods == 1: // most nodes have lost before this has to be counted
-			pods = c.fewestVictims(node)
-		}
+		least.Top = least.Highest
 	}
-	return least, true
+	return least, least.Pods == pods && least.Compare(limit) <= 0
 }
 
 // losesByOnePod needs no row, and is right about nearly all nodes if one victim is enough somewhere.
@@ -130,6 +129,10 @@ func (c *contest) planOf(least score.Score) score.Plan {
 	return bound
 }
 
+func limitOf(cost score.Plan) score.Score {
+	return score.Score{Top: cost.Top, Sum: cost.Sum, Pods: cost.Pods, Start: cost.Start}
+}
+
 // lead makes a plan the best so far.
 func (c *contest) lead(node int, k *Candidate, cost score.Plan) {
 	c.fast.leaders, c.least, c.leader = append(c.fast.leaders[:0], k), cost, node
@@ -141,7 +144,7 @@ func (c *contest) lead(node int, k *Candidate, cost score.Plan) {
 	case cost.Ended > 0:
 		c.limit = score.Score{Top: cost.Top, Sum: math.MaxInt64}
 	default:
-		c.limit = score.Score{Top: cost.Top, Sum: cost.Sum, Pods: cost.Pods, Start: cost.Start}
+		c.limit = limitOf(cost)
 	}
 }
 
