@@ -13,19 +13,11 @@ type sharedWait struct {
 	node      *Node
 	newcomers []*Pod // the plan's pods there
 	leaving   []*Pod // the terminating pods that are not stuck
-	staying   []*Pod // the other bound pods
 }
 
 func (e ruleSet) newSharedWait(c *Cluster, n *Node, newcomers []*Pod) *sharedWait {
-	w := &sharedWait{Evaluator: e.Evaluator, cluster: c, node: n, newcomers: newcomers}
-	for _, p := range c.PodsOn(n) {
-		if p.Termination == NotTerminating || e.stuck.has(p, n) {
-			w.staying = append(w.staying, p)
-		} else {
-			w.leaving = append(w.leaving, p)
-		}
-	}
-	return w
+	leaving := keep(c.terminatingOn(n), func(p *Pod) bool { return !e.stuck.has(p, n) })
+	return &sharedWait{Evaluator: e.Evaluator, cluster: c, node: n, newcomers: newcomers, leaving: leaving}
 }
 
 // displaced returns those of the yielding nominees that cannot start beside the newcomers. The most important keep their
@@ -33,7 +25,7 @@ func (e ruleSet) newSharedWait(c *Cluster, n *Node, newcomers []*Pod) *sharedWai
 func (w *sharedWait) displaced(holding, yielding []*Pod) (displaced []*Pod) {
 	w.cluster.sortNominees(yielding)
 	for _, nominee := range yielding {
-		if w.cluster.competes(nominee, w.newcomers, slices.Concat(w.staying, w.newcomers, holding), w.node) || w.filtersKeepOut(nominee, holding) {
+		if w.cluster.competes(nominee, w.newcomers, slices.Concat(w.newcomers, holding), w.leaving, w.node) || w.filtersKeepOut(nominee, holding) {
 			displaced = append(displaced, nominee)
 		} else {
 			holding = append(holding, nominee)
