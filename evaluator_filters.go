@@ -1,0 +1,47 @@
+package preemption
+
+// This file prepares the filters of one pod's decision.
+
+// sharedFilters are prepared once for all searches and waits of one pod's decision, because a Prepare may read the whole cluster.
+type sharedFilters struct {
+	activeFilters
+	cluster    *Cluster
+	pod        *Pod
+	isPrepared bool
+	err        error
+}
+
+// sharingFilters returns a pass that prepares its filters only once for this cluster and pod. Counting may be nil.
+func (e pass) sharingFilters(c *Cluster, p *Pod, counting *countingView) pass {
+	e.counting, e.shared = counting, &sharedFilters{cluster: c, pod: p}
+	return e
+}
+
+// activeFor returns the filters that the engine does not compute, which are given, for the cluster as it is.
+func (e pass) activeFor(c *Cluster, p *Pod, own []Filter) (*activeFilters, error) {
+	x := e.shared
+	if x == nil || x.cluster != c || x.pod != p {
+		x = new(sharedFilters)
+	}
+	if !x.isPrepared {
+		x.isPrepared, x.err = true, x.prepare(own, p, e.viewOf(c))
+	}
+	return &x.activeFilters, x.err
+}
+
+// sortedFilters must not be modified.
+func (e *Evaluator) sortedFilters() *sortedFilters {
+	if e.Filters == nil {
+		return &sortedDefaults
+	}
+	return new(sortFilters(e.Filters))
+}
+
+// preparedFor is [prepare] with the shared filters.
+func (e pass) preparedFor(c *Cluster, p *Pod) (Prepared, error) {
+	active, err := e.activeFor(c, p, e.sortedFilters().own)
+	if err != nil {
+		return nil, preparationError(p, err)
+	}
+	return active.complete(e.filters(), p, c), nil
+}
