@@ -13,8 +13,20 @@ type sharedFilters struct {
 
 // sharingFilters returns a pass that prepares its filters only once for this cluster and pod. Counting may be nil.
 func (e pass) sharingFilters(c *Cluster, p *Pod, counting *countingView) pass {
-	e.counting, e.shared = counting, &sharedFilters{cluster: c, pod: p}
+	x, isReused := c.engine.lazy.filters.Get().(*sharedFilters)
+	if !isReused {
+		x = new(sharedFilters)
+	}
+	x.cluster, x.pod = c, p
+	e.counting, e.shared = counting, x
 	return e
+}
+
+// giveBack leaves the memory to a later decision, so that a plain one allocates only its result.
+func (x *sharedFilters) giveBack() {
+	pool := &x.cluster.engine.lazy.filters
+	*x = sharedFilters{}
+	pool.Put(x)
 }
 
 // activeFor returns the filters that the engine does not compute, which are given, for the cluster as it is.
