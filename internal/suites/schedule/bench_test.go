@@ -14,6 +14,7 @@ import (
 type fleet struct {
 	preemption.ClusterState
 	*rand.Rand
+	adjust func(*preemption.Decision, *preemption.Evaluator)
 }
 
 // A feature changes the i-th pod of a batch.
@@ -49,9 +50,26 @@ func unequal(f *fleet, _ int, p *preemption.Pod) {
 	p.Requests[preemption.CPU], p.Requests[preemption.Memory] = 1000+f.Int64N(2000), (1+f.Int64N(2000))<<20
 }
 
+// rolled gives old and new pods the same services, as in a real rollout.
+func rolled(_ *fleet, i int, p *preemption.Pod) { ofService(fmt.Sprint("rolled", i/30), p) }
+
+func oneService(_ *fleet, _ int, p *preemption.Pod) { ofService("large", p) }
+
+func ofSevenPriorities(_ *fleet, i int, p *preemption.Pod) { p.Priority += int32(i / 30 % 7) }
+
+// restarted gives old and new pods the same jobs of eight.
+func restarted(_ *fleet, i int, p *preemption.Pod) {
+	p.Owner = preemption.Owner{Kind: "Job", Name: fmt.Sprint("restarted", i/8)}
+}
+
 func overZones(_ *fleet, _ int, p *preemption.Pod) {
 	spread := preemption.TopologySpreadConstraint{TopologyKey: "zone", MaxSkew: 1, Selector: &preemption.Selector{MatchLabels: p.Labels}}
 	p.Constraints = &preemption.Constraints{TopologySpread: []preemption.TopologySpreadConstraint{spread}}
+}
+
+func apartByHost(_ *fleet, _ int, p *preemption.Pod) {
+	term := preemption.PodAffinityTerm{TopologyKey: "host", Selector: &preemption.Selector{MatchLabels: p.Labels}}
+	p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
 }
 
 func underPDBs(f *fleet, i int, p *preemption.Pod) {
@@ -62,20 +80,26 @@ func underPDBs(f *fleet, i int, p *preemption.Pod) {
 	}
 }
 
-// inTenTeams gives each team a tenth of the cores.
-func inTenTeams(f *fleet, i int, p *preemption.Pod) {
-	if p.Queue = fmt.Sprint("team", i%10); len(f.Queues) < 10 {
-		f.Queues = append(f.Queues, &preemption.Queue{Name: p.Queue, Guarantee: preemption.Resources{preemption.CPU: 3200 * int64(len(f.Nodes))}})
+// inTeams gives each of ten teams a tenth of the cores, and takes the pods from some of them in turn.
+func inTeams(from, to int) feature {
+	return func(f *fleet, i int, p *preemption.Pod) {
+		for len(f.Queues) < 10 {
+			guarantee := preemption.Resources{preemption.CPU: 3200 * int64(len(f.Nodes))}
+			f.Queues = append(f.Queues, &preemption.Queue{Name: fmt.Sprint("team", len(f.Queues)), Guarantee: guarantee})
+		}
+		p.Queue = fmt.Sprint("team", from+i%(to-from))
 	}
 }
+
+var inTenTeams = inTeams(0, 10)
 
 func inGangsOfEight(like preemption.PodGroup) feature {
 	return func(f *fleet, i int, p *preemption.Pod) {
 		if i%8 == 0 {
 			g := like
-			if g.Name, g.DisruptionMode = p.Name, preemption.DisruptAll; like.Parent != "" {
+			if g.Name, g.Priority, g.DisruptionMode = p.Name, p.Priority, preemption.DisruptAll; like.Parent != "" {
 				g.Parent = p.Name
-				f.CompositePodGroups = append(f.CompositePodGroups, &preemption.CompositePodGroup{Name: p.Name, DisruptionMode: preemption.DisruptAll})
+				f.CompositePodGroups = append(f.CompositePodGroups, &preemption.CompositePodGroup{Name: p.Name, Priority: p.Priority, DisruptionMode: preemption.DisruptAll})
 			}
 			f.PodGroups = append(f.PodGroups, &g)
 		}
@@ -84,7 +108,28 @@ func inGangsOfEight(like preemption.PodGroup) feature {
 	}
 }
 
-// The rows of BenchmarkCycle. Each has two pending pods for each node, unless its name says otherwise.
+// rollout replaces two pods of each full node. The features apply to the old and the new pods.
+func rollout(features ...feature) func(*fleet) {
+	return func(f *fleet) {
+		f.batch(30, 5, placed)
+		f.batch(2, 5, append([]feature{rolled, placed, stoppingInTurn}, features...)...)
+		f.batch(2, 5, append([]feature{rolled}, features...)...)
+	}
+}
+
+func burst(features ...feature) func(*fleet) {
+	return func(f *fleet) { f.batch(32, 0, placed); f.batch(2, 5, features...) }
+}
+
+func rolloutInTeams(features ...feature) func(*fleet) {
+	return func(f *fleet) {
+		f.batch(30, 20, placed, inTenTeams)
+		f.batch(2, 5, append([]feature{rolled, placed, stoppingInTurn, inTenTeams}, features...)...)
+		f.batch(2, 5, append([]feature{rolled, inTenTeams}, features...)...)
+	}
+}
+
+// The rows of BenchmarkCycle. Each has two pending pods for each node.
 var cycleRows = []struct {
 	name  string
 	build func(*fleet)
@@ -92,6 +137,12 @@ var cycleRows = []struct {
 	{"fit", func(f *fleet) { f.batch(10, 5, placed); f.batch(2, 0) }},
 	{"fit with a spread", func(f *fleet) { f.batch(10, 5, placed); f.batch(2, 0, overZones) }},
 	{"fit in gangs", func(f *fleet) { f.batch(10, 5, placed); f.batch(2, 0, inGangsOfEight(preemption.PodGroup{})) }},
+	{"fit as one service", func(f *fleet) { f.batch(10, 5, placed); f.batch(2, 0, oneService) }},
+	{"fit with Pack", func(f *fleet) {
+		f.batch(10, 5, placed)
+		f.batch(2, 0)
+		f.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Pack = preemption.CPU }
+	}},
 	{"refused", func(f *fleet) { f.batch(32, 0, placed); f.batch(2, 0, unequal) }},
 	{"refused in teams", func(f *fleet) { f.batch(32, 0, placed, inTenTeams); f.batch(2, 0, unequal, inTenTeams) }},
 	{"refused beside an elastic group", func(f *fleet) {
@@ -103,24 +154,39 @@ var cycleRows = []struct {
 		f.batch(32, 0, placed)
 		f.batch(2, 0, inGangsOfEight(preemption.PodGroup{Parent: "own"}))
 	}},
-	{"rollout", func(f *fleet) { f.batch(30, 5, placed); f.batch(2, 5, placed, stoppingTogether); f.batch(2, 5) }},
-	{"rollout in turn", func(f *fleet) { f.batch(30, 5, placed); f.batch(2, 5, placed, stoppingInTurn); f.batch(2, 5) }},
-	{"rollout with a spread", func(f *fleet) {
-		f.batch(30, 5, placed)
-		f.batch(2, 5, placed, stoppingInTurn)
-		f.batch(2, 5, overZones)
-	}},
-	{"a tenth of a rollout above lower pods", func(f *fleet) {
+	{"wait for pods that end together", func(f *fleet) { f.batch(30, 5, placed); f.batch(2, 5, placed, stoppingTogether); f.batch(2, 5) }},
+	{"wait", rollout()},
+	{"wait with a spread", rollout(overZones)},
+	{"wait with anti-affinity", rollout(apartByHost)},
+	{"wait above PDBs", func(f *fleet) {
 		f.batch(30, 0, placed, underPDBs)
 		f.batch(2, 5, placed, stoppingInTurn)
-		f.batch(0.2, 5)
+		f.batch(2, 5)
 	}},
-	{"a tenth of a rollout in teams", func(f *fleet) {
-		f.batch(30, 5, placed, inTenTeams)
-		f.batch(2, 5, placed, stoppingInTurn, inTenTeams)
-		f.batch(0.2, 5, inTenTeams)
+	{"wait in gangs", func(f *fleet) {
+		f.batch(30, 5, placed)
+		f.batch(2, 5, placed, stoppingInTurn)
+		f.batch(2, 5, inGangsOfEight(preemption.PodGroup{}))
 	}},
-	{"a tenth preempt under PDBs", func(f *fleet) { f.batch(32, 0, placed, underPDBs); f.batch(0.2, 5) }},
+	{"wait as restarted jobs", rollout(inGangsOfEight(preemption.PodGroup{}), restarted)},
+	{"wait in teams", rolloutInTeams()},
+	{"preempt", burst()},
+	{"preempt with a spread", burst(overZones)},
+	{"preempt with anti-affinity", burst(apartByHost)},
+	{"preempt under PDBs", func(f *fleet) { f.batch(32, 0, placed, underPDBs); f.batch(2, 5) }},
+	{"preempt among teams", func(f *fleet) { f.batch(32, 0, placed, inTeams(0, 5)); f.batch(2, 0, inTeams(5, 10)) }},
+	{"preempt in gangs", burst(inGangsOfEight(preemption.PodGroup{}))},
+
+	// Each of these decisions still takes a millisecond or more.
+	{"slow/wait in teams of several priorities", rolloutInTeams(ofSevenPriorities)},
+	{"slow/wait with a custom WaitFor", func(f *fleet) {
+		rollout()(f)
+		f.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) {
+			e.WaitFor = preemption.EndingWithin(noon, 2*time.Minute)
+		}
+	}},
+	{"slow/wait as one service with a spread", rollout(oneService, overZones)},
+	{"slow/preempt jobs", func(f *fleet) { f.batch(32, 0, placed, inGangsOfEight(preemption.PodGroup{})); f.batch(2, 5) }},
 }
 
 // BenchmarkCycle reports the processor time of the first cycle, and of one a second later. Compare each row with "fit".
@@ -133,7 +199,7 @@ func BenchmarkCycle(b *testing.B) {
 					f := &fleet{Rand: rand.New(rand.NewPCG(1, 2))}
 					for i := range nodes {
 						f.Nodes = append(f.Nodes, &preemption.Node{
-							Name: fmt.Sprint("n", i), Labels: map[string]string{"zone": fmt.Sprint(i % 3), "rack": fmt.Sprint(i / 25)},
+							Name: fmt.Sprint("n", i), Labels: map[string]string{"host": fmt.Sprint(i), "zone": fmt.Sprint(i % 3), "rack": fmt.Sprint(i / 25)},
 							Allocatable: preemption.Resources{preemption.CPU: 32_000, preemption.Memory: 128 << 30},
 						})
 					}
@@ -144,7 +210,7 @@ func BenchmarkCycle(b *testing.B) {
 					}
 					for cycle := range spent {
 						spent[cycle].Add(b, func() {
-							for _, err := range c.Schedule(b.Context(), noon.Add(time.Duration(1+cycle)*time.Second), nil) {
+							for _, err := range c.Schedule(b.Context(), noon.Add(time.Duration(1+cycle)*time.Second), f.adjust) {
 								if err != nil {
 									b.Fatal(err)
 								}
