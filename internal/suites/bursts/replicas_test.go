@@ -110,14 +110,22 @@ func TestExtenderIsNotAskedAboutASecondDecision(t *testing.T) {
 	}
 }
 
-// onPrepare is a filter that concerns no pod. It only calls a function.
-type onPrepare func() error
+// onEachTest is a filter that refuses no node. It only calls a function.
+type onEachTest func() error
 
-func (onPrepare) Name() string { return "OnPrepare" }
+func (onEachTest) Name() string { return "OnEachTest" }
 
-func (f onPrepare) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
-	return nil, f()
+func (f onEachTest) Prepare(*preemption.Pod, preemption.View) (preemption.Prepared, error) {
+	return f, nil
 }
+
+func (f onEachTest) Begin(*preemption.Node) (preemption.DryRun, error) { return f, nil }
+
+func (onEachTest) Add(*preemption.Pod, *preemption.Node) error { return nil }
+
+func (onEachTest) Remove(*preemption.Pod, *preemption.Node) error { return nil }
+
+func (f onEachTest) Fits() (preemption.Status, error) { return preemption.Status{}, f() }
 
 func TestTroubleInTheSecondDecision(t *testing.T) {
 	state := onePerNode("checkout ReplicaSet/checkout", "search-1 ReplicaSet/search", "search-2 ReplicaSet/search")
@@ -147,10 +155,10 @@ func TestTroubleInTheSecondDecision(t *testing.T) {
 		// withTrouble lets the trouble begin once the filter has had the calls of a decision without the rule.
 		withTrouble := func(ctx context.Context, trouble func() error) ([]*preemption.Pod, error) {
 			calls := 0
-			e = preemption.Evaluator{Filters: append(preemption.DefaultFilters(), onPrepare(func() error { calls++; return nil }))}
+			e = preemption.Evaluator{Filters: append(preemption.DefaultFilters(), onEachTest(func() error { calls++; return nil }))}
 			_, err := decide(ctx)
 			check(t, err)
-			e = preemption.Evaluator{SpareLastReplicas: true, Filters: append(preemption.DefaultFilters(), onPrepare(func() error {
+			e = preemption.Evaluator{SpareLastReplicas: true, Filters: append(preemption.DefaultFilters(), onEachTest(func() error {
 				calls--
 				if calls < 0 {
 					return trouble()
