@@ -1,0 +1,165 @@
+package preemption
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"example.com/preemption/internal/columnar"
+)
+
+// This file keeps the censuses that filters have asked for; see filter_census.go. An update only marks its node, and the next
+// query that needs a census reads that node again.
+
+// mostCensuses bounds the memory, and what an update has to mark. Beyond it the oldest census is dropped.
+const mostCensuses = 32
+
+type censusIndex struct {
+	mu          sync.Mutex
+	nodeUpdates uint64 // a node's labels and taints say which pods count, so its update drops all
+	kept        []*keptCensus
+}
+
+type censusKey struct {
+	pods              selectionKey
+	rule, topologyKey string
+	priority          int32
+}
+
+// A selectionKey has either the text of a selector with its namespaces, or the term whose holders are selected.
+type selectionKey struct {
+	text    string
+	holders *sharedTerm
+}
+
+type keptCensus struct {
+	asked censusKey
+	census
+	onNode sparse[int32]
+	// evictableOn is a node with a selected pod that might be evicted, or none. With such a node, the counts are void.
+	evictableOn int
+	marked      columnar.NodeSet
+	marks       int
+}
+
+// A podSelection is some bound pods, which can be found through an index or on their nodes.
+type podSelection struct {
+	key   selectionKey
+	most  int // how many pods it may have
+	pods  boundPods
+	times func(*Pod) int // how often pods visits a pod
+}
+
+func (x *censusIndex) mark(node int) {
+	for _, k := range x.kept {
+		if !k.marked.Has(node) {
+			k.marked.Set(node, true)
+			k.marks++
+		}
+	}
+}
+
+func (c clusterTopology) censusOfSelected(t podTerm, q censusQuestion) *census {
+	lists, _ := c.cluster.lookUp(&c.cluster.topology.labels, c.cluster.boundIDs, t.namespaces, t.selector)
+	most := 0
+	for _, list := range lists {
+		most += len(list)
+	}
+	if most < manyPods {
+		return nil
+	}
+	times := func(p *Pod) int {
+		if t.matches(p) {
+			return 1
+		}
+		return 0
+	}
+	var conditions []string
+	for _, r := range t.selector.MatchExpressions {
+		conditions = append(conditions, fmt.Sprintf("%q", r))
+	}
+	slices.Sort(conditions) // they may come from a map
+	return c.cluster.censusOf(podSelection{selectionKey{text: fmt.Sprintf("%q %s", t.namespaces, conditions)}, most, t.pods(c), times}, q)
+}
+
+func (c clusterTopology) censusOfHolders(r repeller, q censusQuestion) *census {
+	for t := range c.cluster.topology.ofBound.thatMayMatch(q.preemptor) {
+		if t.term == r.term && t.namespace == r.namespace && len(t.pods) >= manyPods {
+			times := func(p *Pod) int { return t.pods[c.cluster.pods.find(p.Namespace, p.Name)] }
+			return c.cluster.censusOf(podSelection{selectionKey{holders: t}, len(t.pods), c.holders(t), times}, q)
+		}
+	}
+	return nil
+}
+
+func (c *Cluster) censusOf(s podSelection, q censusQuestion) *census {
+	key := censusKey{pods: s.key, topologyKey: q.domains.key, priority: q.preemptor.Priority}
+	if q.counts != nil {
+		key.rule = q.rule()
+	}
+	x := &c.engine.lazy.censuses
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.nodeUpdates != c.engine.nodeUpdates {
+		x.nodeUpdates, x.kept = c.engine.nodeUpdates, nil
+	}
+	i := slices.IndexFunc(x.kept, func(k *keptCensus) bool { return k.asked == key })
+	if i < 0 {
+		x.kept = append(x.kept[max(len(x.kept)+1-mostCensuses, 0):], takeCensus(key, s, q))
+		i = len(x.kept) - 1
+	}
+	const podsPerNode = 32 // reading a node takes about as long as visiting so many pods
+	switch k := x.kept[i]; {
+	case k.evictableOn != none && !k.marked.Has(k.evictableOn):
+	case k.evictableOn != none || k.marks*podsPerNode > s.most:
+		x.kept[i] = takeCensus(key, s, q)
+	case k.marks > 0:
+		k.readMarked(c, s, q)
+	}
+	if k := x.kept[i]; k.evictableOn == none {
+		return &k.census
+	}
+	return nil
+}
+
+func takeCensus(key censusKey, s podSelection, q censusQuestion) *keptCensus {
+	k := &keptCensus{asked: key, evictableOn: none}
+	k.domains = q.domains
+	s.pods(func(p *Pod, node int) { k.enter(p, node, q) })
+	return k
+}
+
+func (k *keptCensus) readMarked(c *Cluster, s podSelection, q censusQuestion) {
+	for node := range k.marked.All {
+		k.change(node, -k.onNode.get(int32(node)))
+		for _, p := range c.slots[node].pods {
+			for range s.times(p) {
+				k.enter(p, node, q)
+			}
+		}
+	}
+	clear(k.marked)
+	k.marks = 0
+}
+
+func (k *keptCensus) enter(p *Pod, node int, q censusQuestion) {
+	switch {
+	case k.evictableOn != none:
+	case p.Priority < q.preemptor.Priority || p.Group != "":
+		k.evictableOn = node
+	case k.ofNode[node] != noDomain && (q.counts == nil || q.counts(p, node)):
+		k.change(node, 1)
+	}
+}
+
+func (k *keptCensus) change(node int, pods int32) {
+	if pods == 0 {
+		return
+	}
+	*k.onNode.entry(int32(node), len(k.ofNode)) += pods
+	inDomain := k.counts.entry(k.ofNode[node], len(k.numbers))
+	k.levels.add(*inDomain+pods, 1)
+	k.levels.add(*inDomain, -1)
+	*inDomain += pods
+	k.total += int(pods)
+}
