@@ -2,6 +2,7 @@ package combinations
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -45,6 +46,27 @@ func TestPodGoesToTheFullestNodeThatTakesIt(t *testing.T) {
 			return preemption.Status{}, n.Name == "b1"
 		}
 		want(t, "with Statuses", askPod(t, known, c, pod("new", "", "", 0, gpus(3))).Node.Name, "b2")
+	}
+}
+
+// Fitting ranks every node with room, whereas Preempt passes over those that are too empty. A nominee makes a node fuller than
+// its running pods say, and a lower one may be displaced on the fullest.
+func TestPackingAmongManyNodesAndNominees(t *testing.T) {
+	for seed := range uint64(100) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		s := state{Nodes: manyMachines(150, 8)}
+		for i, n := range s.Nodes {
+			n.Allocatable[gpu] = 1000
+			s.Pods = append(s.Pods, pod(fmt.Sprint("running", i), "", n.Name, 9, gpus(r.Int64N(700))))
+			if r.IntN(2) == 0 {
+				s.Pods = append(s.Pods, nominee(fmt.Sprint("nominee", i), "", n.Name, r.Int32N(10), gpus(r.Int64N(300))))
+			}
+		}
+		c, p := cluster(t, s), pod("new", "", "", 5, gpus(1+r.Int64N(500)))
+		for first := range packing.Fitting(t.Context(), c, p) {
+			want(t, fmt.Sprint("the node for seed ", seed), askPod(t, packing, c, p).Node.Name, first.Name)
+			break
+		}
 	}
 }
 
