@@ -139,15 +139,7 @@ func (c *Cluster) nomineePriority(p *Pod) int32 {
 // whose priority is higher than its own. Queues and group priorities can cause that. The engine's table knows
 // neither, because it only compares the priorities of pods.
 func (c *Cluster) nomineesMayBlockHigherPriority() bool {
-	if len(c.nominations) == 0 || !c.follows(groupsRaisePriority) {
-		return false
-	}
-	for id := range c.nominatedMembers {
-		if p := c.pods.at(id).pod; c.nomineePriority(p) > p.Priority {
-			return true
-		}
-	}
-	return len(c.queues.list) > 0
+	return len(c.nominations) > 0 && c.follows(groupsRaisePriority) && (len(c.raisedNominees) > 0 || len(c.queues.list) > 0)
 }
 
 // yields reports whether a nominated pod gives up its reserved capacity to a preemptor of this priority. The nominee

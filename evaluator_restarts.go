@@ -44,25 +44,46 @@ func (c *Cluster) oldPodsOf(members []*Pod) func(*Pod) bool {
 // isOverdue reports whether a pod that was due at that time may hang. One without a time may too.
 func isOverdue(due, now time.Time) bool { return due.Before(now.Add(-waiting.CleanUp)) }
 
+// listOldPods returns the pods that oldPodsOf accepts, some perhaps twice. It reads only the members' own owners and groups.
+func (c *Cluster) listOldPods(members []*Pod) (old []*Pod) {
+	if len(c.leaving) == len(c.evicted) {
+		return nil
+	}
+	add := func(ids []int32) {
+		for _, id := range ids {
+			if c.isLeaving(id) {
+				old = append(old, c.pods.at(id).pod)
+			}
+		}
+	}
+	for i, m := range members {
+		if i > 0 && m.Namespace == members[i-1].Namespace && m.Owner == members[i-1].Owner && m.Group == members[i-1].Group {
+			continue
+		}
+		if w, owned := workloadOf(m); owned {
+			add(c.deleted.pods[w])
+		}
+		if m.Group != "" && len(c.leavingMembers) > 0 {
+			add(c.inGroup[objectKey{m.Namespace, m.Group}])
+		}
+	}
+	if u := c.units[c.jobOf(members[0]).unit]; u != nil && len(c.leavingMembers) > 0 {
+		add(u.members)
+	}
+	if len(old) == 0 {
+		return nil
+	}
+	return keep(old, c.oldPodsOf(members))
+}
+
 // awaitedOldPodsOf returns a test for the old pods that are not overdue, or nil if there are none.
 func (c *Cluster) awaitedOldPodsOf(members []*Pod, dueAt func(*Pod) time.Time, now time.Time) func(*Pod) bool {
-	if len(c.leaving) == len(c.evicted) || !slices.ContainsFunc(members, c.mayHaveOldPods) {
+	isInTime := func(p *Pod) bool { return !isOverdue(dueAt(p), now) }
+	if !slices.ContainsFunc(c.listOldPods(members), isInTime) {
 		return nil
 	}
 	isOld := c.oldPodsOf(members)
-	isAwaited := func(p *Pod) bool { return isOld(p) && !isOverdue(dueAt(p), now) }
-	for id := range c.leaving {
-		if isAwaited(c.pods.at(id).pod) {
-			return isAwaited
-		}
-	}
-	return nil
-}
-
-// mayHaveOldPods spares most decisions the reading of all terminating pods.
-func (c *Cluster) mayHaveOldPods(p *Pod) bool {
-	w, owned := workloadOf(p)
-	return p.Group != "" && len(c.leavingMembers) > 0 || owned && c.absent.ofWorkload[w].deleted > 0
+	return func(p *Pod) bool { return isOld(p) && isInTime(p) }
 }
 
 // awaitOldPods adds that wait to the caller's hooks. [Cluster.Schedule] has done so itself, because its caller can turn it off.

@@ -20,6 +20,7 @@ type share struct {
 	members int
 	cost    cover.Cost
 	refs    []int32 // residents evicted
+	isBound bool    // the cost is only a lower bound, and there are no refs yet
 }
 
 // distribute spreads the first size members over the nodes at the least cost, with
@@ -36,19 +37,28 @@ func (s *gangSearch) distribute(p *gangPlan, size int, top int64) {
 	}
 	picks, _ := cover.Distribute(options, size) // the capacities say that it can be done
 
-	// Members are alike, so that each may take any place: they take them in order.
-	next := 0
+	var picked []*share
 	for j, k := range picks {
-		if k < 0 {
-			continue
+		if k >= 0 {
+			picked = append(picked, shares[j][k])
 		}
-		x := shares[j][k]
-		n := s.cluster.Nodes()[x.node.index]
+	}
+	s.fillIn(p, picked)
+}
+
+// fillIn writes some shares into a plan. Members are alike, so that each may take any place: they take them in order.
+func (s *gangSearch) fillIn(p *gangPlan, shares []*share) {
+	left, isListed := s.members, make(map[int32]bool) // a group may be in several shares
+	for _, x := range shares {
+		n := s.cluster.nodes[x.node.index]
 		for range x.members {
-			p.nodes[s.members[next]] = n
-			next++
+			p.nodes[left[0]], left = n, left[1:]
 		}
-		p.victims = append(p.victims, s.cluster.victims(n, x.refs)...)
+		for i, v := range s.cluster.victims(n, x.refs) {
+			if !isListed[x.refs[i]] {
+				p.victims, isListed[x.refs[i]] = append(p.victims, v), true
+			}
+		}
 	}
 	sortByImportance(p.victims, s.Compare)
 }
@@ -75,8 +85,9 @@ func (s *gangSearch) shares(p *gangPlan, size int, top int64) [][]*share {
 		}
 		found := make([]*share, len(of))
 		least := cover.Least(size, costs, func(i int) cover.Cost {
-			found[i] = s.share(p, of[i].node, k, top)
-			return found[i].cost
+			x, exact := s.share(&s.nodes[of[i].node], k, top)
+			found[i], p.exact = x, p.exact && exact
+			return x.cost
 		})
 		for _, i := range least {
 			byNode[of[i].node] = append(byNode[of[i].node], found[i])
@@ -155,10 +166,10 @@ func (s *gangSearch) leastSum(top int64) int64 {
 }
 
 // share returns the cheapest victims for a number of members on a node.
-func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
+func (s *gangSearch) share(n *gangNode, members int, top int64) (x *share, exact bool) {
 	// Once the context has ended a share is what can be had without a search, and the
 	// plan is no longer exact.
-	n, steps := &s.nodes[node], coverSteps
+	steps := coverSteps
 	switch {
 	case s.ctx.Err() != nil:
 		steps = 0 // what can be had at once from here on
@@ -170,21 +181,16 @@ func (s *gangSearch) share(p *gangPlan, node, members int, top int64) *share {
 	// importance, so that the answer is always the same.
 	g := s.evictableOn(n, top)
 	if s.interrupted {
-		return &share{node: n, members: members}
+		return &share{node: n, members: members}, true
 	}
 	sort.Stable(g)
 	set := s.solver.Cheapest(g.items, g.missing(s, n, members), steps)
 	s.steps.add(set.Steps, stepsPerBranch)
-	p.exact = p.exact && set.Exact
-	x := &share{node: n, members: members, cost: set.Cost.Plus(g.cost), refs: slices.Clone(g.forced)}
+	x = &share{node: n, members: members, cost: set.Cost.Plus(g.cost), refs: slices.Clone(g.forced)}
 	for _, i := range set.Chosen {
 		x.refs = append(x.refs, g.refs[i])
 	}
-	if n.leaving {
-		exact := s.await(x, g, set.Chosen, steps)
-		p.exact = p.exact && exact
-	}
-	return x
+	return x, (!n.leaving || s.await(x, g, set.Chosen, steps)) && set.Exact
 }
 
 // await adds to a share the fewest terminating pods that free what its victims leave missing.
@@ -206,6 +212,30 @@ func (s *gangSearch) await(x *share, g *evictable, chosen []int, steps int) (exa
 	x.cost.Waits += set.Cost.Count
 	s.mixed = s.mixed || len(chosen) > 0 && x.cost.Waits > 0
 	return set.Exact
+}
+
+// fewestWaits bounds how many terminating pods the members await, beside so many victims that started no earlier than a time.
+// Those free no more than the largest of such pods do.
+func (g *evictable) fewestWaits(s *gangSearch, n *gangNode, members, victims int, start int64) int64 {
+	missing := g.missing(s, n, members)
+	for j := range missing {
+		var amounts []int64
+		for _, item := range g.items {
+			if item.Cost.Start >= start {
+				amounts = append(amounts, item.Amounts[j])
+			}
+		}
+		slices.Sort(amounts)
+		for _, amount := range amounts[max(len(amounts)-victims, 0):] {
+			missing[j] -= amount
+		}
+		for _, w := range g.waits {
+			missing[j] += w.Amounts[j]
+		}
+	}
+	s.waitBounds.Set(g.waits, len(missing))
+	least, _ := s.waitBounds.Cost(missing)
+	return least.Count
 }
 
 // evictable are the residents of a node that may go. They sort largest first. One is
@@ -260,14 +290,18 @@ func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 		// What has a port that the members want goes whatever else does: it is no item,
 		// but its cost and what it frees count for every number of members.
 		switch cost := s.cost(n, &x, top); {
+		case s.fates[x.Ref] == groupGoes: // it is paid for
+			g.forced = append(g.forced, x.Ref)
 		case s.clashesWith(n, &x):
 			g.forced, g.cost = append(g.forced, x.Ref), g.cost.Plus(cost)
 		case cost.Count == 0:
 			wait := cover.Item{Amounts: amounts, Cost: cover.Cost{Count: cost.Waits, Start: score.Never}}
 			g.waits, g.waitRefs = append(g.waits, wait), append(g.waitRefs, x.Ref)
+		case x.Seats > 1 && cost.Waits == 0 && s.spansNodes(&x):
+			g.addEachPod(s, &x, amounts, cost.Start)
+			continue
 		default:
-			g.items = append(g.items, cover.Item{Amounts: amounts, Cost: cost})
-			g.refs, g.sizes = append(g.refs, x.Ref), append(g.sizes, s.size(amounts))
+			g.add(s, x.Ref, cover.Item{Amounts: amounts, Cost: cost})
 			continue
 		}
 		for j := range amounts {
@@ -276,6 +310,23 @@ func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 	}
 	g.fits = s.fitting(n, g.avail)
 	return g
+}
+
+func (g *evictable) add(s *gangSearch, ref int32, item cover.Item) {
+	g.items, g.refs, g.sizes = append(g.items, item), append(g.refs, ref), append(g.sizes, s.size(item.Amounts))
+}
+
+// addEachPod adds a group's pods as equal items, for a [shortlist]. The solver's bounds are weak if one item costs several times
+// as much as the others.
+func (g *evictable) addEachPod(s *gangSearch, x *columnar.Resident, amounts []int64, start int64) {
+	pods := int64(x.Seats)
+	for i := range pods {
+		part := make([]int64, len(amounts))
+		for j, amount := range amounts {
+			part[j] = (amount + i) / pods // the parts add up to the amount
+		}
+		g.add(s, x.Ref, cover.Item{Amounts: part, Cost: cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Start: start}})
+	}
 }
 
 func (g *evictable) Len() int           { return len(g.items) }
@@ -308,17 +359,26 @@ func (s *gangSearch) size(amounts []int64) float64 {
 	return size
 }
 
-// cost is what evicting a resident costs, where no budget is violated and top is
-// the highest priority. Of those of that priority the start counts.
+// cost is what evicting a resident's pods on this node costs, where no budget is violated and top is
+// the highest priority. Of those of that priority the start counts, on whatever node they run.
 func (s *gangSearch) cost(n *gangNode, x *columnar.Resident, top int64) cover.Cost {
 	c := cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Start: score.Never}
 	start := x.Start
-	if v := s.partlyGone(n, x); v != nil {
-		running := s.tenancy().costOf(v)
-		c.Sum, c.Count, c.Waits, start = running.Sum, running.Pods, running.Waits, running.Start
+	if rest := s.restOf(n, x); rest != nil {
+		c.Sum, c.Count, c.Waits, start = rest.cost.Sum, rest.cost.Pods, rest.cost.Waits, rest.cost.Start
 	} else if x.Ref < 0 {
 		u := s.table.Unit(^x.Ref)
 		c.Sum, c.Count, start = u.Cost.Sum, u.Cost.Pods, u.Cost.Start
+	}
+	switch pods := int64(x.Seats); { // all pods of a shortlist's group have one priority
+	case !s.spansNodes(x):
+	case c.Waits == 0:
+		c.Sum, c.Count = pods*score.Weight(x.Priority), pods
+	case c.Count == 0:
+		c.Waits = pods
+	default:
+		here := s.tenancy().costOf(s.partOn(n, x))
+		c.Sum, c.Count, c.Waits = here.Sum, here.Pods, here.Waits
 	}
 	if s.top(n, x) == top {
 		c.Start = start

@@ -78,6 +78,43 @@ func Distribute(nodes [][]Option, n int) (picks []int, ok bool) {
 	return picks, true
 }
 
+// CostOf returns what the picks of [Distribute] cost.
+func CostOf(nodes [][]Option, picks []int) Cost {
+	cost := Nothing
+	for j, k := range picks {
+		if k >= 0 {
+			cost = cost.Plus(nodes[j][k].Cost)
+		}
+	}
+	return cost
+}
+
+// Repeat returns the options of any number of nodes together that each have these options, for up to n members. The function
+// returns the counts that the nodes then take, each count once.
+func Repeat(options []Option, n int) (together []Option, counts func(members int) []int) {
+	costs, last := slices.Repeat([]Cost{unreachable}, n+1), make([]int, n+1)
+	costs[0] = Nothing
+	for i := 1; i <= n; i++ {
+		for _, o := range options {
+			if o.Count <= i && costs[i-o.Count] != unreachable {
+				if c := costs[i-o.Count].Plus(o.Cost); c.Compare(costs[i]) < 0 {
+					costs[i], last[i] = c, o.Count
+				}
+			}
+		}
+		if last[i] > 0 {
+			together = append(together, Option{i, costs[i]})
+		}
+	}
+	return together, func(members int) (counts []int) {
+		for ; members > 0; members -= last[members] {
+			counts = append(counts, last[members])
+		}
+		slices.Sort(counts)
+		return slices.Compact(counts)
+	}
+}
+
 // Least returns the indices of the n that cost least, cheapest first, of equals
 // the one of the lower bound and then the one that comes first. It asks for costs
 // in the order of the bounds, which no cost is below, and stops once the rest are

@@ -6,6 +6,11 @@
 // is accepted, and linear time if none is.
 package tournament
 
+import (
+	"iter"
+	"slices"
+)
+
 // None stands for no entry.
 const None = -1
 
@@ -16,14 +21,16 @@ type Tournament struct {
 	winners []int
 }
 
-// New plays all matches. Compare is negative if i is the better entry. Of equal entries the first wins.
-func New(n int, compare func(i, j int) int) *Tournament {
-	t := &Tournament{compare, make([]int, 2*n)}
-	for i := range n {
+// New plays all matches of some entries below n. Compare is negative if i is the better entry. Of equal entries the first wins.
+func New(n int, entries iter.Seq[int], compare func(i, j int) int) *Tournament {
+	t := &Tournament{compare, slices.Repeat([]int{None}, 2*n)}
+	for i := range entries {
 		t.winners[n+i] = i
 	}
 	for match := n - 1; match > 0; match-- {
-		t.play(match)
+		if t.winners[2*match] != None || t.winners[2*match+1] != None {
+			t.play(match)
+		}
 	}
 	return t
 }

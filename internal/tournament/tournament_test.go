@@ -2,6 +2,7 @@ package tournament
 
 import (
 	"errors"
+	"iter"
 	"math/rand/v2"
 	"testing"
 )
@@ -11,7 +12,7 @@ func TestBestAgreesWithAScan(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for n := range 70 {
 		cost, seen, verdicts := make([]int, n), make([]int, n), make([]Verdict, n)
-		entries := New(n, func(i, j int) int { return seen[i] - seen[j] })
+		entries := New(n, upTo(n), func(i, j int) int { return seen[i] - seen[j] })
 		for round := range 30 {
 			want := None
 			for i := range n {
@@ -48,7 +49,7 @@ func TestBestAgreesWithAScan(t *testing.T) {
 func TestAcceptingTheWinnerTakesTwoComparisonsForEachRound(t *testing.T) {
 	const rounds = 12
 	comparisons := 0
-	entries := New(1<<rounds, func(i, j int) int { comparisons++; return j - i })
+	entries := New(1<<rounds, upTo(1<<rounds), func(i, j int) int { comparisons++; return j - i })
 	comparisons = 0
 	got, _ := entries.Best(func(int, int) (Verdict, error) { return Accept, nil })
 	if got != 1<<rounds-1 || comparisons > 2*rounds {
@@ -58,8 +59,15 @@ func TestAcceptingTheWinnerTakesTwoComparisonsForEachRound(t *testing.T) {
 
 func TestAnErrorEndsTheSearch(t *testing.T) {
 	failure, calls := errors.New("the judge fails"), 0
-	_, err := New(9, func(int, int) int { return 0 }).Best(func(int, int) (Verdict, error) { calls++; return Skip, failure })
+	_, err := New(9, upTo(9), func(int, int) int { return 0 }).Best(func(int, int) (Verdict, error) { calls++; return Skip, failure })
 	if err != failure || calls != 1 {
 		t.Errorf("got %v after %d calls, want the judge's error after one", err, calls)
+	}
+}
+
+func upTo(n int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := 0; i < n && yield(i); i++ {
+		}
 	}
 }

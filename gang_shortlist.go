@@ -1,0 +1,189 @@
+package preemption
+
+import (
+	"slices"
+	"sort"
+
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/cover"
+)
+
+// Eight workers need eight victims, and the cluster has 5,000 nodes. Only a few of those can be in a best plan. A shortlist takes
+// nodes in the order of the least that they can cost, which the cluster's outlooks know, until no other node could lower the price.
+// So the gangs of a cycle do not each read all nodes, whether they evict or wait.
+//
+// It searches as [gangSearch] does, but in a cluster with easier rules: a PDB that allows one eviction allows any number, and a
+// group costs on each node only its pods there. No real plan is cheaper than the best one under these rules. So a real plan that
+// costs the same, and violates no PDB, is the best of all. If the shortlist has no such plan, the other attempts search all nodes.
+//
+// The files gang_shortlist_*.go have the distribution of the members, the groups on several nodes, the domains and the tenants.
+type shortlist struct {
+	*gangSearch
+	dueBy       int64             // see [Cluster.outlookFor]
+	own         columnar.NodeSet  // see [gangQuery.nodesOfJob]
+	outsidePool columnar.NodeSet  // nil until a node is rejected
+	read        map[int]*gangNode // by index; nil if the node takes no member
+	highest     int64             // the least top that suffices
+	bounds      cover.Bounds
+
+	tries    int  // how many more nodes it may take from the rankings
+	branches int  // on how many more groups it may branch
+	isValid  bool // no filter has failed, and no search has given up
+
+	// These are of the present domain.
+	inside   columnar.NodeSet
+	rankings []*columnar.Ranking // by the number of members on a node, less one
+	closed   columnar.NodeSet    // the nodes that the rankings leave out
+	due      columnar.NodeSet    // those of them that are still to be listed
+	listed   map[int][]*share    // by node, and then by the number of members, less one
+
+	bestPlan *gangPlan // the cheapest real plan so far
+	bestCost cover.Cost
+}
+
+// needsFewNodes reports whether a shortlist is likely to be quicker than reading all nodes. Each of its distributions takes members²
+// steps, and a cluster of one block has none to skip.
+func needsFewNodes(members, nodes int) bool { return nodes > 64 && members*members <= 9*nodes }
+
+// The outlooks know neither Pod.Cost nor the priorities of raised pods. And if an optional member requests a further resource, the
+// gang may reclaim from other queues than its minimum could.
+func mayShortlist(in attemptInput) bool {
+	table := in.cluster.engine.table
+	return needsFewNodes(len(in.gang.Members), table.Nodes()) && len(in.domains) > 0 && in.tableHasAll() && !table.Costly() && !table.HasOddUnits() &&
+		in.minimumRequestsEveryResource()
+}
+
+// tryShortlist finds the best plan for all members, or nothing. It searches for the commonest kind, as the exact search does.
+func tryShortlist(in attemptInput) (finding, error) {
+	l, hasTenants := newShortlist(in), in.cluster.follows(quotasChooseVictims)
+	if hasTenants {
+		l.admitReclaimable()
+	}
+	if !l.findLeastTop() || hasTenants && in.cluster.mayShrinkUpTo(l.highest) {
+		return finding{}, nil
+	}
+	isComplete := l.search()
+	p := l.bestPlan
+	if p == nil || !l.goesOn() {
+		return finding{}, nil
+	}
+	if len(l.members) < len(in.gang.Members) {
+		if fit, err := l.addOthers(in.domainsLeftBy(p.nodes)[0], p); err != nil || !fit {
+			return finding{}, err
+		}
+	}
+	if hasTenants && !in.isFair(p) || !in.accepts(in.gang.Members, p.nodes, p.victims).Fits() {
+		return finding{}, nil
+	}
+	p.exact = isComplete
+	p, err := in.unlessCustomRefuses(p)
+	return finding{plan: p, proved: isComplete && p != nil, isFinal: p != nil}, err
+}
+
+// newShortlist lets the limits grow with the cluster, as does the search of all nodes that follows a failure.
+func newShortlist(in attemptInput) *shortlist {
+	c, s := in.cluster, newEmptySearch(in.gangQuery)
+	s.steps, s.pause, s.fates = in.steps, func() {}, make(map[int32]groupFate)
+	return &shortlist{
+		gangSearch: s, dueBy: in.higherPodsDueBy(), own: in.nodesOfJob(), read: make(map[int]*gangNode),
+		tries: len(c.nodes)/2 + 8*len(s.members), branches: len(c.nodes)/100 + 4, isValid: true,
+	}
+}
+
+// search sets bestPlan. It reports false if it has stopped early, because the gang will not use that plan or a better one.
+func (l *shortlist) search() (isComplete bool) {
+	outlook := l.cluster.outlookFor(l.gang, l.highest, l.dueBy)
+	for _, d := range l.promisingDomains(outlook) {
+		if !l.goesOn() || l.bestPlan != nil && l.bestCost.Compare(d.least) <= 0 {
+			break
+		}
+		l.enter(d.domain)
+		l.rank(outlook)
+		root := l.explore(cover.Nothing)
+		if !l.isSettled(root) && l.highest == waitingTop && l.staysWhereItWaits(l.bestPlan) {
+			return false
+		}
+		l.divide(root)
+	}
+	return true
+}
+
+// goesOn lets it use only the first steps of the exact search, so that a quick plan still comes in time for a deadline.
+func (l *shortlist) goesOn() bool {
+	return l.isValid && l.tries >= 0 && l.steps.taken <= headStart && l.ctx.Err() == nil
+}
+
+// nodeAt returns nil if a node takes no member. The first such node shows that the pool is worth finding.
+func (l *shortlist) nodeAt(index int) *gangNode {
+	n, isRead := l.read[index]
+	if isRead {
+		return n
+	}
+	found, takesAny, err := l.readNode(index, make([]int64, len(l.demands)))
+	l.isValid = l.isValid && err == nil // another attempt reports it
+	if takesAny {
+		n = &found
+		n.leaving = n.leaving || len(l.cluster.leavingMembers) > 0 && l.table.HasUnits(index) // a group may terminate elsewhere
+	} else if l.outsidePool == nil {
+		l.outsidePool = columnar.AllNodes(len(l.cluster.nodes))
+		l.outsidePool.Subtract(l.pool())
+		l.closed.Add(l.outsidePool)
+	}
+	l.read[index] = n
+	return n
+}
+
+// pop returns the next node of a ranking that takes any member, or nil.
+func (l *shortlist) pop(r *columnar.Ranking) *gangNode {
+	for l.tries--; l.goesOn(); l.tries-- {
+		next, found := r.Pop(l.closed)
+		if !found {
+			break
+		}
+		if n := l.nodeAt(next.Node); n != nil {
+			return n
+		}
+	}
+	return nil
+}
+
+// findLeastTop reports false if no top is known to be the least that makes room for all members.
+func (l *shortlist) findLeastTop() bool {
+	waiting := l.cluster.outlookFor(l.gang, waitingTop, l.dueBy)
+	if l.highest = waitingTop; l.suffices(waitingTop, waiting.OpenFor(l.demands)) {
+		return true
+	}
+	tops := keep(l.table.Tops(), l.mayEvictAt)
+	i := sort.Search(len(tops), func(i int) bool { return l.suffices(tops[i], l.table.OpenUpTo(waiting, tops[i], l.demands)) })
+	if i == len(tops) {
+		return false
+	}
+	l.highest = tops[i]
+	return l.goesOn()
+}
+
+// suffices reports whether some domain has room for all members, with the pods up to a top gone. Only the open nodes and the gang's
+// own may have any.
+func (l *shortlist) suffices(top int64, open columnar.NodeSet) bool {
+	open.Subtract(l.own)
+	return slices.ContainsFunc(l.domains, func(d domain) bool {
+		missing := len(l.members)
+		for _, nodes := range []columnar.NodeSet{l.own, open} { // a restarted job may have all its room on its own nodes
+			for index := range d.among(nodes) {
+				if l.outsidePool.Has(index) {
+					continue
+				}
+				if l.tries--; !l.goesOn() {
+					return false
+				}
+				if n := l.nodeAt(index); n != nil {
+					missing -= l.capacity(n, top)
+				}
+				if missing <= 0 {
+					return true
+				}
+			}
+		}
+		return false
+	})
+}
