@@ -176,7 +176,8 @@ func (l *shortlist) suffices(top int64, open columnar.NodeSet) bool {
 				if l.tries--; !l.goesOn() {
 					return false
 				}
-				if n := l.nodeAt(index); n != nil {
+				// Among tenants an open node often has pods that their queue protects, and then Eligible need not be asked.
+				if n := l.nodeAt(index); n != nil && (l.admits == nil || l.capacityIf(n, top, l.admits) > 0) {
 					missing -= l.capacity(n, top)
 				}
 				if missing <= 0 {
