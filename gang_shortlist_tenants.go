@@ -15,15 +15,15 @@ import (
 func (l *shortlist) admitReclaimable() {
 	t := l.tenancy()
 	l.collectPossibleVictims()
-	l.admits = func(n *gangNode, x *columnar.Resident) bool {
+	l.admits = func(n *gangNode, x columnar.Resident) bool {
 		var access reclaim.Access
 		if x.Ref >= 0 {
-			access = t.accessTo(x.Ref, x.Priority, l.restOf(n, x) != nil)
+			access = t.accessTo(x.Ref, x.Priority, l.restOf(n, &x) != nil)
 		} else {
 			access = t.accessToUnit(l.cluster.engine.units[^x.Ref], x.Priority).access
 		}
 		return access != reclaim.Barred && (access != reclaim.Own || !l.hasLastResorts()) &&
-			l.cluster.outranks(l.preemptor, l.AnyPriority, l.victim(n, x))
+			l.cluster.outranks(l.preemptor, l.AnyPriority, l.victim(n, &x))
 	}
 }
 
