@@ -45,7 +45,7 @@ func (c *Cluster) departingBy(terms columnar.Terms) columnar.Departing {
 		u := c.engine.units[^ref]
 		terminates, known := isEnding[u]
 		if !known {
-			terminates = len(c.leavingMembers) > 0 && slices.ContainsFunc(u.members, c.isLeaving)
+			terminates = (len(c.leavingMembers) > 0 || c.slots[node].leaving > 0) && slices.ContainsFunc(u.members, c.isLeaving)
 			isEnding[u] = terminates
 		}
 		due = notStarted

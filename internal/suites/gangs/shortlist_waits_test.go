@@ -48,3 +48,22 @@ func TestAGangBehindALowerNomineeGoesOnWaiting(t *testing.T) {
 		}
 	}
 }
+
+// The table has a static pod as a unit, although it names no group.
+func TestAGangAwaitsAStaticPod(t *testing.T) {
+	static := endingSoon(withCPUs("static", 0, 2, "a"))
+	static.Owner = preemption.Owner{Kind: "Node", Name: "a"}
+	c := fixture.NewCluster(t, preemption.ClusterState{
+		Now: waitingSince, Nodes: []*preemption.Node{{Name: "a", Allocatable: preemption.Resources{preemption.CPU: 4}}},
+		Pods: []*preemption.Pod{withCPUs("batch", 0, 2, "a"), static},
+	})
+	e := &preemption.Evaluator{WaitFor: func(*preemption.Pod, []*preemption.Pod) bool { return true }}
+	g := &preemption.Gang{Priority: 5, Members: []*preemption.Pod{withCPUs("m0", 5, 1, ""), withCPUs("m1", 5, 1, "")}}
+	r, err := e.PreemptGroup(t.Context(), c, g, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(r.Delete) > 0 || len(r.Waiting) != 1 {
+		t.Errorf("it evicts %v and awaits %v, want it to await the static pod", r.Delete, r.Waiting)
+	}
+}
