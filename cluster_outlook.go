@@ -71,11 +71,13 @@ func (c *Cluster) departingBy(terms columnar.Terms) columnar.Departing {
 
 // reconsiderNodesOf follows the start of a pod's termination, and precedes its end.
 func (c *Cluster) reconsiderNodesOf(id int32) {
-	if c.engine == nil {
+	if c.engine == nil || !c.engine.table.HasOutlooks() {
 		return
 	}
 	c.engine.table.Reconsider(c.slotOf(id).index)
-	if u := c.unitOf[id]; u != nil {
+	// A group's other nodes only depend on whether any of its pods terminates.
+	isAnother := func(member int32) bool { return member != id && c.isLeaving(member) }
+	if u := c.unitOf[id]; u != nil && !slices.ContainsFunc(u.members, isAnother) {
 		for _, share := range u.shares {
 			c.engine.table.Reconsider(share.slot.index)
 		}

@@ -93,6 +93,9 @@ func (t *Table) Reconsider(node int) {
 	}
 }
 
+// HasOutlooks is for updates.
+func (t *Table) HasOutlooks() bool { return len(t.outlooks.list) > 0 }
+
 func (t *Table) forgetOutlooks() { t.outlooks.list = nil }
 
 func (t *Table) update(o *Outlook, departing Departing) {
