@@ -153,6 +153,9 @@ func (l *shortlist) findLeastTop() bool {
 	if l.highest = waitingTop; l.suffices(waitingTop, waiting.OpenFor(l.demands)) {
 		return true
 	}
+	if l.admits != nil && l.hasLastResorts() && !l.tenancy().plan.MayAvoidLastResorts() {
+		return false
+	}
 	tops := keep(l.table.Tops(), l.mayEvictAt)
 	i := sort.Search(len(tops), func(i int) bool { return l.suffices(tops[i], l.table.OpenUpTo(waiting, tops[i], l.demands)) })
 	if i == len(tops) {

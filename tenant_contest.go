@@ -29,6 +29,7 @@ type contest struct {
 	needsOwn bool // each eviction is a last resort
 
 	coming           *columnar.Coming
+	highestVictim    int64 // no running pod of a higher own priority may go
 	leastRunning     []leastPod
 	hasRoom, mayWait columnar.NodeSet // the latter also has the nodes where the terminating pods may leave enough
 }
@@ -106,7 +107,7 @@ func (c *contest) lastOfRow(node int, pods int64, limit *score.Score, skipsBarre
 // losesByOnePod needs no row, and is right about nearly all nodes if one victim is enough somewhere.
 func (c *contest) losesByOnePod(node int, limit *score.Score) bool {
 	p := c.leastRunning[node]
-	isDearer := p.priority > limit.Top || p.priority == limit.Top && limit.Pods == 1 && p.start < limit.Start
+	isDearer := p.priority > min(limit.Top, c.highestVictim) || p.priority == limit.Top && limit.Pods == 1 && p.start < limit.Start
 	return isDearer && !c.mayWait.Has(node) && !c.bounds.tenancy.costFirst
 }
 
@@ -293,6 +294,9 @@ func (a *podArbiter) newContest(f *fastSearch) *contest {
 	c := &contest{fast: f, bounds: bounds, ties: len(f.Orders) > len(leadingCriteria(f.Orders)), least: score.Unreachable, limit: score.Worst}
 	c.coming, c.leastRunning = f.cluster.comingRoom(anyDeparture).Coming, f.cluster.leastRunningPods()
 	c.mayWait = f.cluster.openAfter(anyDeparture, &f.search, columnar.AllDepartures)
+	if c.highestVictim = bounds.highestVictim; len(f.cluster.unitOf) > 0 && !f.cluster.follows(groupsRaisePriority) { // a group may lower it
+		c.highestVictim = math.MaxInt64
+	}
 	c.hasRoom = f.cluster.openNow(&f.search)
 	c.mayWait.Add(c.hasRoom)
 	return c
