@@ -125,7 +125,16 @@ func (c *Cluster) censusOf(s podSelection, q censusQuestion) *census {
 func takeCensus(key censusKey, s podSelection, q censusQuestion) *keptCensus {
 	k := &keptCensus{asked: key, evictableOn: none}
 	k.domains = q.domains
-	s.pods(func(p *Pod, node int) { k.enter(p, node, q) })
+	s.pods(func(p *Pod, node int) {
+		if k.admits(p, node, q) {
+			*k.onNode.entry(int32(node), len(k.ofNode))++
+			k.count(k.ofNode[node])
+			k.total++
+		}
+	})
+	for _, pods := range k.counts.values {
+		k.levels.add(pods, 1)
+	}
 	return k
 }
 
@@ -134,7 +143,9 @@ func (k *keptCensus) readMarked(c *Cluster, s podSelection, q censusQuestion) {
 		k.change(node, -k.onNode.get(int32(node)))
 		for _, p := range c.slots[node].pods {
 			for range s.times(p) {
-				k.enter(p, node, q)
+				if k.admits(p, node, q) {
+					k.change(node, 1)
+				}
 			}
 		}
 	}
@@ -142,14 +153,12 @@ func (k *keptCensus) readMarked(c *Cluster, s podSelection, q censusQuestion) {
 	k.marks = 0
 }
 
-func (k *keptCensus) enter(p *Pod, node int, q censusQuestion) {
-	switch {
-	case k.evictableOn != none:
-	case p.Priority < q.preemptor.Priority || p.Group != "":
+// admits reports whether a selected pod counts. One that might be evicted makes the census void.
+func (k *keptCensus) admits(p *Pod, node int, q censusQuestion) bool {
+	if k.evictableOn == none && (p.Priority < q.preemptor.Priority || p.Group != "") {
 		k.evictableOn = node
-	case k.ofNode[node] != noDomain && (q.counts == nil || q.counts(p, node)):
-		k.change(node, 1)
 	}
+	return k.evictableOn == none && k.ofNode[node] != noDomain && (q.counts == nil || q.counts(p, node))
 }
 
 func (k *keptCensus) change(node int, pods int32) {

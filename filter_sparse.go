@@ -1,5 +1,7 @@
 package preemption
 
+import "slices"
+
 // A sparse array has a value for each node or domain, and memory only near those that were set. A service of 30 pods must not
 // allocate for 5,000 hosts in each decision. The zero value is empty.
 type sparse[T any] struct {
@@ -8,6 +10,9 @@ type sparse[T any] struct {
 }
 
 const pageSize = 8
+
+// From manyValues on, an array takes all its memory at once, because growing it would take longer than filling it.
+const manyValues = 64 * pageSize
 
 func (s *sparse[T]) get(i int32) (value T) {
 	if page := uint32(i) / pageSize; int(page) < len(s.pages) && s.pages[page] != 0 {
@@ -23,6 +28,9 @@ func (s *sparse[T]) entry(i int32, size int) *T {
 	}
 	page := &s.pages[i/pageSize]
 	if *page == 0 {
+		if len(s.values) == manyValues {
+			s.values = slices.Grow(s.values, len(s.pages)*pageSize-manyValues)
+		}
 		s.values = append(s.values, make([]T, pageSize)...)
 		*page = uint32(len(s.values) / pageSize)
 	}
