@@ -38,7 +38,7 @@ var (
 )
 
 func (k departureKind) has(p *Pod) bool {
-	if p.Termination == NotTerminating || k.onlyEvicted && p.Termination != TerminatingByPreemption {
+	if k.onlyEvicted && p.Termination != TerminatingByPreemption {
 		return false
 	}
 	due := startOf(p.TerminatesAt)
@@ -101,7 +101,7 @@ func (x *comingRoom) read(e *engine, s *nodeSlot) {
 	n := leavingNode{earliest: notStarted, last: never, lowest: math.MaxInt32, highest: math.MinInt32}
 	pods, amounts := make([]*Pod, 0, 16), make([]int64, 0, 16)
 	x.lastPods[s.index] = nil
-	for _, p := range s.pods {
+	for _, p := range e.cluster.terminatingOn(s.node) {
 		if !x.kind.has(p) {
 			continue
 		}
