@@ -2,6 +2,7 @@ package preemption
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 
@@ -23,7 +24,6 @@ type censusIndex struct {
 type censusKey struct {
 	pods              selectionKey
 	rule, topologyKey string
-	priority          int32
 }
 
 // A selectionKey has either the text of a selector with its namespaces, or the term whose holders are selected.
@@ -36,10 +36,12 @@ type keptCensus struct {
 	asked censusKey
 	census
 	onNode sparse[int32]
-	// evictableOn is a node with a selected pod that might be evicted, or none. With such a node, the counts are void.
-	evictableOn int
-	marked      columnar.NodeSet
-	marks       int
+	// No selected pod has had a priority below lowest, which one had on the node lowestOn. A group counts as the lowest of all,
+	// because its pods might be evicted at any priority.
+	lowest   int64
+	lowestOn int
+	marked   columnar.NodeSet
+	marks    int
 }
 
 // A podSelection is some bound pods, which can be found through an index or on their nodes.
@@ -93,7 +95,7 @@ func (c clusterTopology) censusOfHolders(r repeller, q censusQuestion) *census {
 }
 
 func (c *Cluster) censusOf(s podSelection, q censusQuestion) *census {
-	key := censusKey{pods: s.key, topologyKey: q.domains.key, priority: q.preemptor.Priority}
+	key := censusKey{pods: s.key, topologyKey: q.domains.key}
 	if q.counts != nil {
 		key.rule = q.rule()
 	}
@@ -109,21 +111,22 @@ func (c *Cluster) censusOf(s podSelection, q censusQuestion) *census {
 		i = len(x.kept) - 1
 	}
 	const podsPerNode = 32 // reading a node takes about as long as visiting so many pods
+	priority := int64(q.preemptor.Priority)
 	switch k := x.kept[i]; {
-	case k.evictableOn != none && !k.marked.Has(k.evictableOn):
-	case k.evictableOn != none || k.marks*podsPerNode > s.most:
+	case k.lowest < priority && !k.marked.Has(k.lowestOn):
+	case k.marked.Has(k.lowestOn) || k.marks*podsPerNode > s.most:
 		x.kept[i] = takeCensus(key, s, q)
 	case k.marks > 0:
 		k.readMarked(c, s, q)
 	}
-	if k := x.kept[i]; k.evictableOn == none {
+	if k := x.kept[i]; k.lowest >= priority {
 		return &k.census
 	}
 	return nil
 }
 
 func takeCensus(key censusKey, s podSelection, q censusQuestion) *keptCensus {
-	k := &keptCensus{asked: key, evictableOn: none}
+	k := &keptCensus{asked: key, lowest: math.MaxInt64}
 	k.domains = q.domains
 	s.pods(func(p *Pod, node int) {
 		if k.admits(p, node, q) {
@@ -153,12 +156,16 @@ func (k *keptCensus) readMarked(c *Cluster, s podSelection, q censusQuestion) {
 	k.marks = 0
 }
 
-// admits reports whether a selected pod counts. One that might be evicted makes the census void.
+// admits notes a selected pod's priority, and reports whether it counts.
 func (k *keptCensus) admits(p *Pod, node int, q censusQuestion) bool {
-	if k.evictableOn == none && (p.Priority < q.preemptor.Priority || p.Group != "") {
-		k.evictableOn = node
+	priority := int64(p.Priority)
+	if p.Group != "" {
+		priority = math.MinInt64
 	}
-	return k.evictableOn == none && k.ofNode[node] != noDomain && (q.counts == nil || q.counts(p, node))
+	if priority < k.lowest {
+		k.lowest, k.lowestOn = priority, node
+	}
+	return k.ofNode[node] != noDomain && (q.counts == nil || q.counts(p, node))
 }
 
 func (k *keptCensus) change(node int, pods int32) {

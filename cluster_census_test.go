@@ -66,7 +66,7 @@ func TestCensusesAfterUpdates(t *testing.T) {
 		for range 4 {
 			p := s.constrained()
 			for _, f := range []Filter{PodTopologySpread(), InterPodAffinity()} {
-				isMarked := func(k *keptCensus) bool { return k.marks > 0 && k.evictableOn == none }
+				isMarked := func(k *keptCensus) bool { return k.marks > 0 }
 				before := keep(s.engine.lazy.censuses.kept, isMarked)
 				got, hasCensus := s.answersOf(f, p, s.Cluster)
 				if marked += len(before) - len(keep(before, isMarked)); hasCensus {
@@ -87,11 +87,11 @@ func TestCensusesAfterUpdates(t *testing.T) {
 
 func TestOnlySoManyCensusesAreKept(t *testing.T) {
 	s := newServices(t, 1)
-	for priority := range int32(2 * mostCensuses) {
+	for i := range 2 * mostCensuses {
 		p := s.replica("cache")
-		p.Priority = -priority
+		p.Priority, p.Constraints = 0, &Constraints{PodAntiAffinity: []PodAffinityTerm{{TopologyKey: fmt.Sprint("key", i), Selector: selecting("cache")}}}
 		if _, hasCensus := s.answersOf(InterPodAffinity(), p, s.Cluster); !hasCensus {
-			t.Fatalf("there is no census for the priority %d", p.Priority)
+			t.Fatalf("there is no census for the key %d", i)
 		}
 	}
 	if kept := len(s.engine.lazy.censuses.kept); kept != mostCensuses {
