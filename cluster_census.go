@@ -16,9 +16,8 @@ import (
 const mostCensuses = 32
 
 type censusIndex struct {
-	mu          sync.Mutex
-	nodeUpdates uint64 // a node's labels and taints say which pods count, so its update drops all
-	kept        []*keptCensus
+	mu   sync.Mutex
+	kept []*keptCensus
 }
 
 type censusKey struct {
@@ -102,9 +101,6 @@ func (c *Cluster) censusOf(s podSelection, q censusQuestion) *census {
 	x := &c.engine.lazy.censuses
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.nodeUpdates != c.engine.nodeUpdates {
-		x.nodeUpdates, x.kept = c.engine.nodeUpdates, nil
-	}
 	i := slices.IndexFunc(x.kept, func(k *keptCensus) bool { return k.asked == key })
 	if i < 0 {
 		x.kept = append(x.kept[max(len(x.kept)+1-mostCensuses, 0):], takeCensus(key, s, q))
@@ -113,6 +109,8 @@ func (c *Cluster) censusOf(s podSelection, q censusQuestion) *census {
 	const podsPerNode = 32 // reading a node takes about as long as visiting so many pods
 	priority := int64(q.preemptor.Priority)
 	switch k := x.kept[i]; {
+	case k.domains != q.domains: // nodes have come or gone, or moved to another domain
+		x.kept[i] = takeCensus(key, s, q)
 	case k.lowest < priority && !k.marked.Has(k.lowestOn):
 	case k.marked.Has(k.lowestOn) || k.marks*podsPerNode > s.most:
 		x.kept[i] = takeCensus(key, s, q)
