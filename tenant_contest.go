@@ -294,7 +294,7 @@ func (a *podArbiter) newContest(f *fastSearch) *contest {
 	c := &contest{fast: f, bounds: bounds, ties: len(f.Orders) > len(leadingCriteria(f.Orders)), least: score.Unreachable, limit: score.Worst}
 	c.coming, c.leastRunning = f.cluster.comingRoom(anyDeparture).Coming, f.cluster.leastRunningPods()
 	c.mayWait = f.cluster.openAfter(anyDeparture, &f.search, columnar.AllDepartures)
-	if c.highestVictim = bounds.highestVictim; len(f.cluster.unitOf) > 0 && !f.cluster.follows(groupsRaisePriority) { // a group may lower it
+	if c.highestVictim = bounds.highestVictim; f.cluster.engine.table.HasOddUnits() { // a group may lower its pods
 		c.highestVictim = math.MaxInt64
 	}
 	c.hasRoom = f.cluster.openNow(&f.search)
