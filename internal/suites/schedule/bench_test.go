@@ -93,9 +93,11 @@ func inTeams(from, to int) feature {
 
 var inTenTeams = inTeams(0, 10)
 
-func inGangsOfEight(like preemption.PodGroup) feature {
+func inGangsOfEight(like preemption.PodGroup) feature { return inGangsOf(8, like) }
+
+func inGangsOf(size int, like preemption.PodGroup) feature {
 	return func(f *fleet, i int, p *preemption.Pod) {
-		if i%8 == 0 {
+		if i%size == 0 {
 			g := like
 			if g.Name, g.Priority, g.DisruptionMode = p.Name, p.Priority, preemption.DisruptAll; like.Parent != "" {
 				g.Parent = p.Name
@@ -129,7 +131,7 @@ func rolloutInTeams(features ...feature) func(*fleet) {
 	}
 }
 
-// The rows of BenchmarkCycle. Each has two pending pods for each node.
+// The rows of BenchmarkCycle. Each has two pending pods for each node, unless its name says otherwise.
 var cycleRows = []struct {
 	name  string
 	build func(*fleet)
@@ -187,6 +189,17 @@ var cycleRows = []struct {
 	}},
 	{"slow/wait as one service with a spread", rollout(oneService, overZones)},
 	{"slow/preempt jobs", func(f *fleet) { f.batch(32, 0, placed, inGangsOfEight(preemption.PodGroup{})); f.batch(2, 5) }},
+	{"slow/a tenth preempt larger jobs in gangs", func(f *fleet) {
+		f.batch(32, 0, placed, inGangsOf(16, preemption.PodGroup{}))
+		f.batch(0.2, 5, inGangsOfEight(preemption.PodGroup{}))
+	}},
+	{"slow/a tenth await scattered jobs in gangs", func(f *fleet) {
+		f.batch(30, 5, placed)
+		f.batch(2, 5, placed, stoppingTogether, inGangsOfEight(preemption.PodGroup{}))
+		old := f.Pods[30*len(f.Nodes):]
+		f.Shuffle(len(old), func(i, j int) { old[i].NodeName, old[j].NodeName = old[j].NodeName, old[i].NodeName })
+		f.batch(0.2, 5, inGangsOfEight(preemption.PodGroup{}))
+	}},
 }
 
 // BenchmarkCycle reports the processor time of the first cycle, and of one a second later. Compare each row with "fit".
