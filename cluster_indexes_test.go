@@ -230,3 +230,30 @@ func describeLeaving(c *Cluster) (lines []string) {
 	slices.Sort(lines)
 	return lines
 }
+
+// Each node is full of one terminating pod. The expected values are model-labelled.
+func TestTheLedgerKeepsKindsOfRoomApart(t *testing.T) {
+	var state ClusterState
+	for i, p := range []*Pod{
+		{Termination: TerminatingOther, TerminatesAt: indexNoon.Add(30 * time.Second)},
+		{Termination: TerminatingOther, TerminatesAt: indexNoon.Add(time.Hour)},
+		{Termination: TerminatingByPreemption, TerminatesAt: indexNoon.Add(30 * time.Second)},
+		{Termination: TerminatingOther, TerminatesAt: indexNoon.Add(30 * time.Second), Unique: true},
+		{Termination: TerminatingByPreemption, TerminatesAt: indexNoon.Add(30 * time.Second)}, // its room is promised
+	} {
+		p.Name, p.NodeName, p.Requests = fmt.Sprint("p", i), fmt.Sprint("n", i), Resources{CPU: 1}
+		state.Nodes, state.Pods = append(state.Nodes, &Node{Name: p.NodeName, Allocatable: p.Requests}), append(state.Pods, p)
+	}
+	state.Pods = append(state.Pods, &Pod{Name: "nominee", NominatedNode: "n4", Requests: Resources{CPU: 1}})
+	c, err := NewCluster(state)
+	if err != nil {
+		t.Fatal(err)
+	}
+	soon := departureKind{from: startOf(indexNoon), to: startOf(indexNoon.Add(time.Minute)), onlyForGood: true}
+	for kind, want := range map[departureKind][]int{anyDeparture: {0, 1, 2, 3}, anyEviction: {2}, soon: {0, 2}} {
+		q := c.roomQuery(new(Pod), []demand{{name: CPU, amount: 1}})
+		if got := slices.Collect(c.openAfter(kind, q, columnar.AllDepartures).All); !slices.Equal(got, want) {
+			t.Errorf("%+v opens the nodes %v, want %v", kind, got, want)
+		}
+	}
+}
