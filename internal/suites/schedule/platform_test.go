@@ -92,6 +92,7 @@ func (s *platform) cycleAt(told time.Time) {
 	}
 	for d, err := range s.Schedule(s.Context(), told, s.adjust) {
 		s.must(err)
+		s.must(checkCause(d))
 		s.refusal[d.Pods[0].Name] = d.Refusal
 		for _, p := range d.Stop {
 			if s.victims = append(s.victims, p.Name); p.Start.Equal(told) {

@@ -130,10 +130,7 @@ func TestASkippedPodGetsItsOwnReason(t *testing.T) {
 // has to say it about a single pod which does not.
 func TestARefusalIsRightAboutEmptyNodes(t *testing.T) {
 	inLivelyWorlds(t, scheduler{}, "too large", func(w *world) {
-		for i, n := range w.state.Nodes {
-			n.Allocatable[gpu] = 2 + int64(w.seed+uint64(i))%int64(1+w.seed%7)
-		}
-		w.restart()
+		w.shrinkNodes()
 		w.judge = func(d *preemption.Decision) {
 			var group *preemption.PodGroup
 			for _, g := range w.cluster.State().PodGroups {

@@ -302,8 +302,8 @@ func TestAnElasticJobThatLacksPodsEvictsNobody(t *testing.T) {
 	s := newScene(t, 3, pod("batch", 1, "n2"))
 	s.gang(preemption.PodGroup{Name: "w", MinCount: 3}, 2, 5)
 	s.expect("", func(d *preemption.Decision) {
-		if !strings.Contains(d.Refusal, "fewer pods than its MinCount") {
-			t.Errorf("the refusal is %q", d.Refusal)
+		if !strings.Contains(d.Refusal, "fewer pods than its MinCount") || d.Cause != preemption.RefusalOther {
+			t.Errorf("the refusal is %q, with the cause %q", d.Refusal, d.Cause)
 		}
 	})
 }
