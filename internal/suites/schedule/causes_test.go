@@ -115,3 +115,15 @@ func (w *world) startsOnEmptyNodes(pods []*preemption.Pod) (starts bool) {
 	}
 	return starts
 }
+
+// Two elastic jobs have a pod that is too large and one that fits. Only the first job needs its large pod.
+func TestAJobThatRequiresAnotherPodDoesNotShareARefusal(t *testing.T) {
+	s := newPlatform(t, 1)
+	for _, job := range []string{"a", "b"} {
+		s.must(s.SetPodGroup(&preemption.PodGroup{Name: job, DisruptionMode: preemption.DisruptAll, MinCount: 1}))
+		large, small := inGroup(job, sized(16, job+"-large", 0, "")), inGroup(job, sized(1, job+"-small", 0, ""))
+		large.Required, small.Required = job == "a", job == "b"
+		s.add(large, small)
+	}
+	s.expect("b-small on n0")
+}
