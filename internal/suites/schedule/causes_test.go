@@ -2,9 +2,11 @@ package schedule_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"example.com/preemption"
 )
@@ -114,6 +116,78 @@ func (w *world) startsOnEmptyNodes(pods []*preemption.Pod) (starts bool) {
 		starts = starts || len(d.Start) > 0
 	}
 	return starts
+}
+
+// Nothing runs, so each job is refused for a cause of its own. But each starts once that cause has passed.
+func TestAPassingCauseIsNotTakenForTheJobsSize(t *testing.T) {
+	cordon := func(s *platform, taints ...preemption.Taint) (lift func()) {
+		s.must(s.UpdateNode(&preemption.Node{Name: "n2", Unschedulable: true, Taints: taints, Allocatable: preemption.Resources{gpu: 8}}))
+		return func() { s.must(s.UpdateNode(&preemption.Node{Name: "n2", Allocatable: preemption.Resources{gpu: 8}})) }
+	}
+	for _, tt := range []struct {
+		refuse func(*platform) (lift func())
+		want   string
+	}{
+		{func(s *platform) func() {
+			s.job(inGroup("new", sized(8, "new", 0, "")), 3)
+			return cordon(s, preemption.Taint{Key: "node.kubernetes.io/unschedulable", Effect: preemption.NoSchedule})
+		}, needsCordoned},
+		{func(s *platform) func() {
+			s.job(inGroup("new", sized(6, "new", 0, "")), 2)
+			s.add(inGroup("new", sized(3, "new-head", 0, "")))
+			return cordon(s)
+		}, unplaced + "an unschedulable node may be the cause"},
+		{func(s *platform) func() {
+			closed := preemption.NodeFilter("maintenance", func(*preemption.Pod, *preemption.Node) preemption.Status {
+				return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) are being serviced"}}
+			})
+			s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) {
+				e.Filters = append(preemption.DefaultFilters(), closed)
+			}
+			s.add(sized(1, "new-0", 0, ""))
+			return func() { s.adjust = nil }
+		}, unplaced + "a filter may be the cause"},
+		{func(s *platform) func() { // either member is enough, and each exceeds another limit
+			s.addNode("wide", "", preemption.Resources{gpu: 8, preemption.CPU: 8})
+			s.teams(&preemption.Queue{Name: "ads", Limit: preemption.Resources{gpu: 4, preemption.CPU: 4}})
+			s.must(s.SetPodGroup(&preemption.PodGroup{Name: "new", DisruptionMode: preemption.DisruptAll, MinCount: 1}))
+			s.add(inGroup("new", withCores(1, of("ads", "new-0", 0, 8, ""))), inGroup("new", withCores(8, of("ads", "new-1", 0, 1, ""))))
+			return func() { s.teams(&preemption.Queue{Name: "ads"}) }
+		}, unplaced + "its team's limit may be the cause"},
+	} {
+		s := newPlatform(t, 3)
+		lift := tt.refuse(s)
+		if s.play(time.Second); !strings.HasPrefix(s.refusal["new-0"], tt.want) {
+			t.Errorf("got %q, want %q", s.refusal["new-0"], tt.want)
+		}
+		lift()
+		s.play(time.Second)
+		s.want(0, s.Pod("", "new-0"))
+	}
+}
+
+// Each node is cut into three pods, so the gang fills the nodes exactly. The search does not always find that plan.
+func TestAGangThatASearchGivesUpOnMayFit(t *testing.T) {
+	refused := 0
+	for seed := range uint64(5) {
+		s, rng := newPlatform(t, 0), rand.New(rand.NewPCG(seed, 2))
+		for i := range 12 {
+			s.addNode(fmt.Sprint("n", i), "", preemption.Resources{gpu: 1000})
+			a, b := 250+rng.Int64N(150), 250+rng.Int64N(150)
+			for j, gpus := range []int64{a, b, 1000 - a - b} {
+				s.job(inGroup("new", sized(gpus, fmt.Sprint("new", j, "-", i), 0, "")), 1)
+			}
+		}
+		for d, err := range s.Schedule(s.Context(), noon, nil) {
+			if s.must(err); d.Cause == preemption.RefusalNeverFits {
+				t.Errorf("seed %d: %s", seed, d.Refusal)
+			}
+			refused += min(len(d.Refusal), 1)
+		}
+	}
+	if refused == 0 {
+		t.Error("no gang is refused, so the check is idle")
+	}
 }
 
 // Two elastic jobs have a pod that is too large and one that fits. Only the first job needs its large pod.

@@ -13,6 +13,7 @@ const (
 	mustWait      = "it has to wait for pods that it may not evict"
 	tooLarge      = "it would not fit even on empty nodes: "
 	needsCordoned = "it needs nodes that are unschedulable"
+	unplaced      = "it has found no place, although the nodes are empty: "
 )
 
 // Four full nodes of 8 GPUs and 32 cores stand in two zones.
