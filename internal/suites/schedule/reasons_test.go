@@ -113,6 +113,22 @@ func TestARefusalGivesTheFiguresOfItsTeam(t *testing.T) {
 	}
 }
 
+// The first pod of ads has evicted a borrower, and waits for that room. So the quota is spent although it does not run yet.
+func TestARefusalTellsNomineesFromRunningPods(t *testing.T) {
+	const held = " 10 gpu and uses 2, with 8 more held for its nominated pods, and it requests 8"
+	for want, limit := range map[string]preemption.Resources{"queue ads is guaranteed" + held: nil, "queue ads may use" + held: {gpu: 10}} {
+		s := newPlatform(t, 2)
+		s.addNode("small", "", preemption.Resources{gpu: 2})
+		s.teams(&preemption.Queue{Name: "ads", Guarantee: preemption.Resources{gpu: 10}, Limit: limit}, team("lab", "", 8))
+		s.add(of("ads", "running", 0, 2, "small"))
+		s.fill("lab")
+		s.add(of("ads", "first", 0, 8, ""), of("ads", "second", 0, 8, ""))
+		if s.play(time.Second); !strings.HasSuffix(s.refusal["second"], want) {
+			t.Errorf("got %q, want it to end with %q", s.refusal["second"], want)
+		}
+	}
+}
+
 // The second pod costs no search, because it needs more than the first. Its reason is another one all the same.
 func TestASkippedPodGetsItsOwnReason(t *testing.T) {
 	s := newPlatform(t, 1)
