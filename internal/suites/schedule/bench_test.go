@@ -123,6 +123,27 @@ func burst(features ...feature) func(*fleet) {
 	return func(f *fleet) { f.batch(32, 0, placed); f.batch(2, 5, features...) }
 }
 
+// withGPUs gives the pods these amounts in turn.
+func withGPUs(amounts ...int64) feature {
+	return func(_ *fleet, i int, p *preemption.Pod) { p.Requests[gpu] = amounts[i%len(amounts)] }
+}
+
+func avoidingANode(f *fleet, i int, p *preemption.Pod) {
+	avoided := preemption.Requirement{Key: "host", Operator: preemption.SelectorNotIn, Values: []string{fmt.Sprint(i % len(f.Nodes))}}
+	p.Constraints = &preemption.Constraints{NodeAffinity: []preemption.NodeSelectorTerm{{MatchExpressions: []preemption.Requirement{avoided}}}}
+}
+
+// scattered gives each node 8 GPUs, of which some are used. The pending pods need a whole node.
+func scattered(features ...feature) func(*fleet) {
+	return func(f *fleet) {
+		for _, n := range f.Nodes {
+			n.Allocatable[gpu] = 8
+		}
+		f.batch(1, 0, placed, withGPUs(1, 3, 4, 8))
+		f.batch(2, 0, append([]feature{withGPUs(8)}, features...)...)
+	}
+}
+
 func rolloutInTeams(features ...feature) func(*fleet) {
 	return func(f *fleet) {
 		f.batch(30, 20, placed, inTenTeams)
@@ -152,6 +173,11 @@ var cycleRows = []struct {
 		f.batch(2, 0, unequal)
 		f.PodGroups = append(f.PodGroups, &preemption.PodGroup{Name: "elastic", DisruptionMode: preemption.DisruptAll, MinCount: 1})
 	}},
+	{"refused beside idle GPUs", scattered(unequal)},
+	{"refused beside idle GPUs, with anti-affinity", scattered(unequal, apartByHost)},
+	{"refused beside idle GPUs, each avoiding a node", scattered(avoidingANode)},
+	{"refused beside idle GPUs, in gangs", scattered(withGPUs(7), inGangsOfEight(preemption.PodGroup{Within: "rack"}))},
+	{"refused beside idle GPUs, while every other fits", scattered(unequal, withGPUs(8, 0))},
 	{"refused composite gangs", func(f *fleet) {
 		f.batch(32, 0, placed)
 		f.batch(2, 0, inGangsOfEight(preemption.PodGroup{Parent: "own"}))

@@ -191,8 +191,9 @@ func TestALimitThatIsNotInTheWayIsNotBlamed(t *testing.T) {
 	s.must(s.SetQueue(&preemption.Queue{Name: "lab", Guarantee: preemption.Resources{gpu: 8}}))
 	s.add(inQueue("lab", sized(1, "a", 0, "n0")), inQueue("lab", sized(1, "b", 0, "n1")), inQueue("ads", sized(4, "low", 0, "n0")))
 	s.add(inQueue("ads", sized(8, "new", 5, "")))
-	if s.play(time.Second); s.refusal["new"] != mustWait {
-		t.Errorf("got %q, want %q", s.refusal["new"], mustWait)
+	const want = mustWait + "; enough gpu is idle, but scattered: 10 in all, at most 7 on one node, and a pod needs 8"
+	if s.play(time.Second); s.refusal["new"] != want {
+		t.Errorf("got %q, want %q", s.refusal["new"], want)
 	}
 }
 
