@@ -216,3 +216,25 @@ func TestNoFurtherWorkerStartsAfterItsLauncherWasTakenBack(t *testing.T) {
 	s.play(time.Second)
 	s.want(0, job...)
 }
+
+// The manual warns of this. Each job of ads arrives before the previous one ends, so the guarantee never covers the gang.
+func TestLaterTeammatesKeepAGangWithoutAClaimWaiting(t *testing.T) {
+	s := newPlatform(t, 3)
+	s.teams(team("ads", "", 16), team("lab", "", 8))
+	running := of("ads", "job0", 0, 8, "n0")
+	s.add(running, of("lab", "theirs", 0, 8, "n1"))
+	gang := s.job(inGroup("gang", of("ads", "gang", 0, 8, "")), 2)
+	s.play(time.Second)
+	for i := range 5 {
+		later := of("ads", fmt.Sprint("job", i+1), 0, 8, "")
+		s.add(later)
+		s.play(time.Second)
+		s.want(0, later)
+		s.must(s.RemovePod("", running.Name))
+		s.play(time.Second)
+		running = later
+	}
+	if nodes := s.nodesOf(gang...); nodes != nil {
+		t.Errorf("the gang runs on %v, so the manual's warning is out of date", nodes)
+	}
+}
