@@ -107,3 +107,10 @@ func TestALateUndoLeavesALaterDecisionAlone(t *testing.T) {
 		}
 	}
 }
+
+// In this world a search that has a best plan of three victims comes to a node that has nominees, but no pod to evict.
+func TestASearchPassesOverANodeWithOnlyNominees(t *testing.T) {
+	w := newWorld(t, 202, scheduler{isLively: true, undoes: true}, make(map[string]int))
+	w.busyCycles = 15
+	w.play(nil)
+}
