@@ -1,0 +1,121 @@
+package schedule_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.com/preemption"
+)
+
+type resources = preemption.Resources
+
+// addMachine adds a node of 64 cores, which is a zone of its own. A resource named "own" is named after the node.
+func (s *platform) addMachine(name string, devices resources) {
+	size := resources{preemption.CPU: 64, preemption.PodCount: 110}
+	for kind, amount := range devices {
+		size[strings.Replace(kind, "own", name, 1)] = amount
+	}
+	s.addNode(name, name, size)
+}
+
+// asking is the only pod of a Job, with one core and some devices.
+func asking(devices resources, name, node string) *preemption.Pod {
+	p := withCores(1, sized(0, name, 0, node))
+	maps.Copy(p.Requests, devices)
+	return p
+}
+
+// wantOn plays a cycle, and checks the nodes of some pods.
+func (s *platform) wantOn(nodes string, pods ...*preemption.Pod) {
+	s.Helper()
+	s.play(time.Second)
+	if got := strings.Join(slices.Sorted(slices.Values(s.nodesOf(pods...))), " "); got != nodes {
+		s.Errorf("the pods are on %q, want %q", got, nodes)
+	}
+}
+
+// asPodAndGang runs a test with a function that submits a pod by itself, as a gang of one, or as one that needs a zone.
+func asPodAndGang(t *testing.T, test func(s *platform, submit func(*preemption.Pod) *preemption.Pod)) {
+	for _, form := range []string{"pod", "gang", "gang in a zone"} {
+		t.Run(form, func(t *testing.T) {
+			s := newPlatform(t, 0)
+			test(s, func(p *preemption.Pod) *preemption.Pod {
+				if form != "pod" {
+					group := &preemption.PodGroup{Name: p.Name, DisruptionMode: preemption.DisruptAll}
+					if p.Group = p.Name; form != "gang" {
+						group.Within = "zone"
+					}
+					s.must(s.SetPodGroup(group))
+				}
+				s.add(p)
+				return p
+			})
+		})
+	}
+}
+
+// The nodes with GPUs come first, so that they would win a tie.
+func TestANodesOwnResourceSendsNoTaskToTheGPUs(t *testing.T) {
+	for name, x := range map[string]struct{ gpus, plain resources }{
+		"a disk in bytes":                      {resources{gpu: 8}, resources{"disk": 2 << 40}},
+		"a disk in GB":                         {resources{gpu: 8}, resources{"disk": 375}},
+		"one disk":                             {resources{gpu: 8}, resources{"disk": 1}},
+		"two disks of two kinds":               {resources{gpu: 8}, resources{"ssd": 2, "hdd": 2}},
+		"a name and a disk":                    {resources{gpu: 4}, resources{"own": 1, "disk": 2}},
+		"names on all nodes":                   {resources{gpu: 8, "own": 1}, resources{"own": 1, "disk": 1}},
+		"one GPU and two disks in bytes":       {resources{gpu: 1}, resources{"ssd": 2 << 40, "hdd": 8 << 40}},
+		"one GPU and a name":                   {resources{gpu: 1}, resources{"own": 1}},
+		"one GPU and nothing":                  {resources{gpu: 1}, nil},
+		"only GPU memory":                      {resources{"gpu-memory": 81920}, nil},
+		"only GPU memory, and handles":         {resources{"gpu-memory": 81920, "eni": 9}, resources{"eni": 9}},
+		"a thousand handles on all nodes":      {resources{gpu: 8, "rdma": 1000}, resources{"rdma": 1000, "disk": 1}},
+		"more handles on the plain nodes":      {resources{gpu: 1, "eni": 4}, resources{"eni": 14, "disk": 375}},
+		"handles that are too many to be GPUs": {resources{gpu: 1, "eni": 107}, resources{"eni": 9}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+				s.addMachine("gpu0", x.gpus)
+				s.addMachine("gpu1", x.gpus)
+				s.addMachine("plain0", x.plain)
+				s.addMachine("plain1", x.plain)
+				s.wantOn("plain0", submit(asking(nil, "task", "")))
+			})
+		})
+	}
+}
+
+// Its GPUs look like a resource that is named after the node.
+func TestTheOnlyNodeWithGPUsIsAvoided(t *testing.T) {
+	for name, x := range map[string]struct{ gpus, plain resources }{
+		"eight beside disks": {resources{gpu: 8}, resources{"disk": 2}},
+		"eight beside names": {resources{gpu: 8}, resources{"own": 1}},
+		"one":                {resources{gpu: 1}, nil},
+		"one among names":    {resources{gpu: 1, "own": 1}, resources{"own": 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+				s.addMachine("gpu0", x.gpus)
+				s.addMachine("plain0", x.plain)
+				s.addMachine("plain1", x.plain)
+				s.wantOn("plain0", submit(asking(nil, "task", "")))
+			})
+		})
+	}
+}
+
+// The nodes with one GPU are avoided as much as those with eight.
+func TestATaskTakesABareNodeThenADiskAndThenGPUs(t *testing.T) {
+	asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+		s.addMachine("small", resources{gpu: 1})
+		s.addMachine("large", resources{gpu: 8})
+		s.addMachine("disks", resources{"disk": 2})
+		s.addMachine("bare", nil)
+		for _, node := range []string{"bare", "disks", "small", "large"} {
+			s.wantOn(node, submit(withCores(64, asking(nil, fmt.Sprint("for-", node), ""))))
+		}
+	})
+}
