@@ -72,6 +72,18 @@ func apartByHost(_ *fleet, _ int, p *preemption.Pod) {
 	p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
 }
 
+// withGPUs gives each node eight GPUs, and each pod one.
+func withGPUs(f *fleet, i int, p *preemption.Pod) {
+	f.Nodes[i%len(f.Nodes)].Allocatable[gpu], p.Requests[gpu] = 8, 1
+	p.Owner = preemption.Owner{Kind: "Job", Name: p.Name}
+}
+
+// onNamedNodes gives each node a resource that no other has.
+func onNamedNodes(f *fleet, i int, _ *preemption.Pod) {
+	n := f.Nodes[i%len(f.Nodes)]
+	n.Allocatable[n.Name] = 1
+}
+
 func underPDBs(f *fleet, i int, p *preemption.Pod) {
 	if i%30 == 0 {
 		f.DisruptionBudgets = append(f.DisruptionBudgets, &preemption.PodDisruptionBudget{
@@ -166,6 +178,20 @@ var cycleRows = []struct {
 		f.batch(2, 0)
 		f.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Pack = preemption.CPU }
 	}},
+	{"fit on GPUs", func(f *fleet) { f.batch(2.5, 5, placed, withGPUs); f.batch(2, 0, withGPUs) }},
+	{"fit on GPUs in gangs", func(f *fleet) {
+		f.batch(2.5, 5, placed, withGPUs)
+		f.batch(2, 0, withGPUs, inGangsOfEight(preemption.PodGroup{}))
+	}},
+	{"fit on GPUs in racks", func(f *fleet) {
+		f.batch(2.5, 5, placed, withGPUs)
+		f.batch(2, 0, withGPUs, inGangsOfEight(preemption.PodGroup{Within: "rack"}))
+	}},
+	{"fit on GPUs as one gang", func(f *fleet) {
+		f.batch(2.5, 5, placed, withGPUs)
+		f.batch(2, 0, withGPUs, inGangsOf(2*len(f.Nodes), preemption.PodGroup{}))
+	}},
+	{"fit beside a resource for each node", func(f *fleet) { f.batch(10, 5, placed, onNamedNodes); f.batch(2, 0) }},
 	{"refused", func(f *fleet) { f.batch(32, 0, placed); f.batch(2, 0, unequal) }},
 	{"refused in teams", func(f *fleet) { f.batch(32, 0, placed, inTenTeams); f.batch(2, 0, unequal, inTenTeams) }},
 	{"refused beside an elastic group", func(f *fleet) {
