@@ -211,3 +211,31 @@ func TestAGangThatOnlyWaitsIsNotSpread(t *testing.T) {
 		s.wantOn("plain0", workers...)
 	}
 }
+
+// The zone b has more idle GPUs than the zone a, but most are on a node that the gang cannot use.
+func TestAGangTakesTheZoneWithTheFewestGPUsThatItCanUse(t *testing.T) {
+	for name, spoil := range map[string]func(*preemption.Node, *preemption.Pod){
+		"cordoned":   func(n *preemption.Node, _ *preemption.Pod) { n.Unschedulable = true },
+		"too small":  func(n *preemption.Node, _ *preemption.Pod) { n.Allocatable[preemption.CPU] = 0 },
+		"unselected": func(_ *preemption.Node, p *preemption.Pod) { p.NodeSelector = map[string]string{"model": "new"} },
+		"avoided": func(_ *preemption.Node, p *preemption.Pod) {
+			notOld := preemption.Requirement{Key: "model", Operator: preemption.SelectorNotIn, Values: []string{"old"}}
+			p.Constraints = &preemption.Constraints{NodeAffinity: []preemption.NodeSelectorTerm{{MatchExpressions: []preemption.Requirement{notOld}}}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			node := func(zone, model string, gpus int64) *preemption.Node {
+				labels := map[string]string{"zone": zone, "model": model}
+				return &preemption.Node{Name: zone + "-" + model, Labels: labels, Allocatable: resources{gpu: gpus, preemption.CPU: 64}}
+			}
+			s, old, like := newPlatform(t, 0), node("b", "old", 8), inGroup("w", asking(resources{gpu: 1}, "w", ""))
+			spoil(old, like)
+			for _, n := range []*preemption.Node{node("a", "new", 8), old, node("b", "new", 4)} {
+				s.must(s.AddNode(n))
+			}
+			workers := s.job(like, 2)
+			s.must(s.SetPodGroup(&preemption.PodGroup{Name: "w", DisruptionMode: preemption.DisruptAll, Within: "zone"}))
+			s.wantOn("b-new", workers...)
+		})
+	}
+}
