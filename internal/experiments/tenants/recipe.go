@@ -12,7 +12,6 @@ import (
 type recipe struct {
 	rootQueues bool // teams have no parent
 	byCost     bool // victims are chosen by the work that they would lose
-	packed     bool // free GPUs are kept together
 	patient    bool // a job beyond its guarantee waits before it evicts
 	moving     bool // running pods are moved for a job within its guarantee
 }
@@ -25,12 +24,11 @@ var recipes = []struct {
 	{"the defaults", recipe{}},
 	{"teams are roots", recipe{rootQueues: true}},
 	{"and cost", recipe{rootQueues: true, byCost: true}},
-	{"and packing", recipe{rootQueues: true, byCost: true, packed: true}},
-	{"and patience", recipe{rootQueues: true, byCost: true, packed: true, patient: true}},
+	{"and patience", recipe{rootQueues: true, byCost: true, patient: true}},
 	{"and moves", wholeRecipe},
 }
 
-var wholeRecipe = recipe{rootQueues: true, byCost: true, packed: true, patient: true, moving: true}
+var wholeRecipe = recipe{rootQueues: true, byCost: true, patient: true, moving: true}
 
 // settingsAt returns the last argument of Schedule.
 func (r recipe) settingsAt(now time.Time) func(*preemption.Decision, *preemption.Evaluator) {
@@ -38,9 +36,6 @@ func (r recipe) settingsAt(now time.Time) func(*preemption.Decision, *preemption
 	return func(d *preemption.Decision, e *preemption.Evaluator) {
 		if r.byCost {
 			e.Orders = leastLoss
-		}
-		if r.packed {
-			e.Pack = gpu
 		}
 		if r.patient && d.Borrows {
 			e.Eligible = losingAtMost(jobOf(d.Pods[0]).waited(now))
