@@ -7,7 +7,7 @@ import (
 	"example.com/preemption/internal/score"
 )
 
-// The bound on the caller's cost. Counting units says little here, since many may cost nothing. So
+// The bound on the caller's cost, or on the devices. No order has both. Counting units says little here, since many may cost nothing. So
 // each dimension is a fractional knapsack: no set frees what is missing for less than the units
 // with the lowest cost per amount do, the last of them in part. Units that have to go count in full.
 
@@ -40,7 +40,12 @@ func (s *Solver) sortByRate() {
 	}
 }
 
-func (s *Solver) costOf(unit int) int64 { return s.Units[unit].Cost.Cost.Capped() }
+func (s *Solver) costOf(unit int) int64 {
+	if s.byDevices {
+		return s.Units[unit].Cost.Devices
+	}
+	return s.Units[unit].Cost.Cost.Capped()
+}
 
 // leastCost bounds the cost of the units that the suffix has to add, the given one among them.
 func (s *Solver) leastCost(i, with int) int64 {

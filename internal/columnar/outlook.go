@@ -12,9 +12,10 @@ import (
 //
 // A larger number is always the more hopeful one. So the peaks of a block describe a node that is as good as each of its own.
 type Outlook struct {
-	terms  Terms
-	fields plane
-	stale  NodeSet
+	terms    Terms
+	fields   plane
+	stale    NodeSet
+	holdings *Holdings // nil, except in the copy that Weighed returns
 }
 
 // Terms say what an [Outlook] counts.
@@ -78,12 +79,17 @@ func (t *Table) Outlook(terms Terms, departing Departing) *Outlook {
 }
 
 func (t *Table) newOutlook(terms Terms, departing Departing) *Outlook {
-	o := &Outlook{terms, newPlane(amountsOf(t.dims), len(t.rows)), AllNodes(len(t.rows))}
+	o := &Outlook{terms: terms, fields: newPlane(amountsOf(t.dims), len(t.rows)), stale: AllNodes(len(t.rows))}
 	o.fields.loose = true
 	t.update(o, departing)
 	o.fields.loose = false
 	o.fields.settle(0, t.blocks())
 	return o
+}
+
+// Weighed returns a copy whose bounds have the devices too. One goroutine uses it.
+func (o *Outlook) Weighed(h *Holdings) *Outlook {
+	return &Outlook{terms: o.terms, fields: o.fields, holdings: h}
 }
 
 // Reconsider has the outlooks read a node again.

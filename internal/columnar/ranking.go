@@ -179,9 +179,34 @@ func (o outlookAt) least(demands []Demand) (cover.Cost, bool) {
 		least.Start = o.get(latestStarts + int(min(victims-lower, outlookStarts)) - 1)
 	}
 	if more := (victims + 1) * lightest; more < least.Sum {
-		return cover.Cost{Sum: more, Count: victims + 1, Start: score.Never}, true
+		least = cover.Cost{Sum: more, Count: victims + 1, Start: score.Never}
+	}
+	if o.holdings != nil {
+		o.weigh(&least, demands)
 	}
 	return least, true
+}
+
+// weigh adds the devices to a bound, for victims that are just as many.
+func (o outlookAt) weigh(least *cover.Cost, demands []Demand) {
+	var buffer [MaxDimensions]Demand
+	missing := buffer[:0]
+	for _, d := range demands {
+		missing = append(missing, Demand{d.Dim, d.Amount - o.get(amountsOf(d.Dim)+roomAfter)})
+	}
+	start := int64(score.Never)
+	switch h := o.holdings; {
+	case least.Count > 1:
+		least.Devices = h.Least(least.Count, missing)
+	case o.lane == peaks:
+		room := func(dim int) *lanes { return &o.fields.dims[amountsOf(dim)+roomAfter].cells[o.block] }
+		least.Devices, start = h.lightestOf(h.shapes.byBlock[o.block], func(s *Shape) bool { return s.lanesFor(demands, room) != 0 })
+	default:
+		least.Devices, start = h.Alone(o.block*blockSize+o.lane, missing)
+	}
+	if least.Start != score.Never { // a victim below the top has no start that counts
+		least.Start = min(least.Start, start)
+	}
 }
 
 // product multiplies two amounts that are not negative, and stops at the largest.

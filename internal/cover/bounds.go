@@ -3,6 +3,8 @@ package cover
 import (
 	"math"
 	"slices"
+
+	"example.com/preemption/internal/score"
 )
 
 // Bounds say what it takes at least to make up what is missing, from all of a set
@@ -11,8 +13,10 @@ type Bounds struct {
 	items []Item
 	// sums[d][m] is the sum of the m largest amounts in dimension d.
 	sums [][]int64
-	// least is the least sum and the least count of an item.
+	// least has the least sum, count and devices of an item.
 	least Cost
+	// thriftiest is by dimension the item with the fewest devices for its amount. It is empty if no item has any.
+	thriftiest []int
 	// starts are those of the items that can be in a set of the least cost; Cost's.
 	starts []int64
 }
@@ -58,13 +62,38 @@ func (b *Bounds) setToTail(all *Bounds) {
 	b.findLeast()
 }
 
-// findLeast finds the least sum and the least count, which may be of two items.
+// findLeast finds the least sum, count and devices, which may be of three items.
 func (b *Bounds) findLeast() {
-	b.least = Cost{Sum: math.MaxInt64, Count: math.MaxInt64}
+	b.least, b.thriftiest = Cost{Sum: math.MaxInt64, Count: math.MaxInt64, Devices: math.MaxInt64}, b.thriftiest[:0]
+	hasDevices := false
 	for i := range b.items {
 		c := &b.items[i].Cost
-		b.least.Sum, b.least.Count = min(b.least.Sum, c.Sum), min(b.least.Count, c.Count)
+		b.least.Sum, b.least.Count, b.least.Devices = min(b.least.Sum, c.Sum), min(b.least.Count, c.Count), min(b.least.Devices, c.Devices)
+		hasDevices = hasDevices || c.Devices > 0
 	}
+	for d := 0; hasDevices && d < len(b.sums); d++ {
+		best := 0
+		for i := range b.items {
+			x, y := &b.items[i], &b.items[best]
+			if x.Amounts[d] > 0 && (y.Amounts[d] == 0 || score.CompareRates(x.Cost.Devices, x.Amounts[d], y.Cost.Devices, y.Amounts[d]) < 0) {
+				best = i
+			}
+		}
+		b.thriftiest = append(b.thriftiest, best)
+	}
+}
+
+// leastDevices bounds the devices of k items or more that make up what is missing. None frees an amount for fewer than the
+// thriftiest does.
+func (b *Bounds) leastDevices(k int, missing []int64) (devices int64) {
+	for d, i := range b.thriftiest {
+		devices = max(devices, int64(k)*b.least.Devices)
+		if x := &b.items[i]; missing[d] > 0 && x.Cost.Devices > 0 {
+			whole, rest := missing[d]/x.Amounts[d], missing[d]%x.Amounts[d]
+			devices = max(devices, whole*x.Cost.Devices+score.Share(x.Cost.Devices, rest, x.Amounts[d]))
+		}
+	}
+	return devices
 }
 
 // Cost returns a cost that no set of the items that makes up what is missing is
@@ -74,7 +103,8 @@ func (b *Bounds) findLeast() {
 // costs at least as much as the cheapest. A set that costs no more by sum and count
 // has k items, each as cheap as the cheapest, and each large enough for the k-1
 // largest others to make up the rest. The earliest start of k such items is no
-// later than the k-th latest; if there are fewer, every set costs more.
+// later than the k-th latest; if there are fewer, every set costs more. An item that
+// leaves the others less than the least devices does not count among them.
 func (b *Bounds) Cost(missing []int64) (Cost, bool) {
 	k, possible := b.fewest(missing)
 	switch {
@@ -85,14 +115,25 @@ func (b *Bounds) Cost(missing []int64) (Cost, bool) {
 	}
 
 	// The items that a set of just k times the least can consist of.
-	b.starts = b.starts[:0]
+	mayServe := func(x *Item) bool {
+		return x.Cost.Sum == b.least.Sum && x.Cost.Count == b.least.Count && b.helps(x, k, missing)
+	}
+	c := Cost{Sum: int64(k) * b.least.Sum, Count: int64(k) * b.least.Count, Devices: b.leastDevices(k, missing), Start: math.MinInt64}
+	lightest := int64(math.MaxInt32)
 	for i := range b.items {
-		x := &b.items[i]
-		if x.Cost.Sum == b.least.Sum && x.Cost.Count == b.least.Count && b.helps(x, k, missing) {
+		if x := &b.items[i]; x.Cost.Devices < lightest && mayServe(x) {
+			lightest = x.Cost.Devices
+		}
+	}
+	if lightest == math.MaxInt32 {
+		return c, true
+	}
+	c.Devices, b.starts = max(c.Devices, int64(k)*lightest), b.starts[:0]
+	for i := range b.items {
+		if x := &b.items[i]; x.Cost.Devices+int64(k-1)*lightest <= c.Devices && mayServe(x) {
 			b.starts = append(b.starts, x.Cost.Start)
 		}
 	}
-	c := Cost{Sum: int64(k) * b.least.Sum, Count: int64(k) * b.least.Count, Start: math.MinInt64}
 	if at := len(b.starts) - k; at >= 0 {
 		slices.Sort(b.starts)
 		c.Start = b.starts[at]

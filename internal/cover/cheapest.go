@@ -40,7 +40,7 @@ type Solver struct {
 // steps and makes do with the best set so far, less what can be spared of it; with
 // no steps it takes all items less what can be spared.
 //
-// The least sum and count come first. Of the sets that cost that, one whose
+// The least sum, count and devices come first. Of the sets that cost that, one whose
 // earliest start is the latest is found by bisection over the starts: do the items
 // that start so late suffice for no more?
 func (s *Solver) Cheapest(items []Item, missing []int64, steps int) Set {
@@ -74,9 +74,9 @@ func (s *Solver) Cheapest(items []Item, missing []int64, steps int) Set {
 	slices.Sort(s.starts)
 	starts := slices.Compact(s.starts)
 
-	// Bisection. What is found has to be cheaper than one item more at this sum, so it
+	// Bisection. What is found has to be cheaper than one device more at this sum and count, so it
 	// costs the same as the best so far, which is the floor too: the first is taken.
-	more := Cost{Sum: best.Cost.Sum, Count: best.Cost.Count + 1}
+	more := Cost{Sum: best.Cost.Sum, Count: best.Cost.Count, Devices: best.Cost.Devices + 1}
 	mid := len(starts) - 1                                                // often the bound is met
 	for low, high := 0, len(starts); low < high; mid = (low + high) / 2 { // starts[:low] can be had, starts[high:] cannot
 		s.late, s.from = s.late[:0], s.from[:0]

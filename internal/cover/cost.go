@@ -6,10 +6,11 @@ import (
 )
 
 // A Cost is what a set of items costs. The smaller sum is cheaper, of equal ones
-// the smaller count, then the later start, and then the fewer waits.
+// the smaller count, then the fewer devices, the later start, and the fewer waits.
 type Cost struct {
-	Sum   int64
-	Count int64
+	Sum     int64
+	Count   int64
+	Devices int64
 	// Start is the earliest of the items' starts, math.MaxInt64 if none has one.
 	Start int64
 	// Waits only break ties between distributions: a [Solver] does not look at them.
@@ -21,7 +22,7 @@ var Nothing = Cost{Start: math.MaxInt64}
 
 // Plus returns the cost of two sets together.
 func (c Cost) Plus(o Cost) Cost {
-	return Cost{c.Sum + o.Sum, c.Count + o.Count, min(c.Start, o.Start), c.Waits + o.Waits}
+	return Cost{c.Sum + o.Sum, c.Count + o.Count, c.Devices + o.Devices, min(c.Start, o.Start), c.Waits + o.Waits}
 }
 
 // Compare is negative if c is cheaper than o, zero if they cost the same.
@@ -31,11 +32,13 @@ func (c Cost) Compare(o Cost) int {
 		return cmp.Compare(c.Sum, o.Sum)
 	case c.Count != o.Count:
 		return cmp.Compare(c.Count, o.Count)
+	case c.Devices != o.Devices:
+		return cmp.Compare(c.Devices, o.Devices)
 	}
 	return cmp.Or(cmp.Compare(o.Start, c.Start), cmp.Compare(c.Waits, o.Waits))
 }
 
-// cheaper is Compare by sum and count alone.
+// cheaper is Compare by sum, count and devices alone.
 func (c Cost) cheaper(o Cost) bool {
-	return c.Sum < o.Sum || c.Sum == o.Sum && c.Count < o.Count
+	return c.Sum < o.Sum || c.Sum == o.Sum && (c.Count < o.Count || c.Count == o.Count && c.Devices < o.Devices)
 }

@@ -3,7 +3,7 @@
 // ([Solver.Cheapest]), and how many members to give to which place so that all
 // of them cost least ([Distribute]).
 //
-// Costs compare by the sum, then the count, then the start; see [Cost]. Adding
+// Costs compare by the sum, the count, the devices and the start; see [Cost]. Adding
 // the same cost to two others keeps their order, so a whole that costs least has
 // parts that cost least. Both solutions rest on that.
 package cover

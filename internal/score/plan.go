@@ -14,6 +14,7 @@ type Plan struct {
 	Ended      int64 // elastic groups that end although they had surplus
 	Cost       Total // the caller's, where it counts
 	Sum, Pods  int64 // as in a Score
+	Devices    int64 // as in a Score
 	Start      int64 // the earliest among the pods of the top priority; later is better
 	Waits      int64 // terminating pods, which add to nothing else
 	Pinned     int64 // pods that are tied to their node, where that counts; [Plan.Compare] ignores it
@@ -49,6 +50,7 @@ func (p Plan) Plus(o Plan) Plan {
 	p.Cost, p.CostFirst = p.Cost.Plus(o.Cost), p.CostFirst || o.CostFirst
 	p.Sum += o.Sum
 	p.Pods += o.Pods
+	p.Devices += o.Devices
 	p.Waits += o.Waits
 	p.Pinned += o.Pinned
 	return p
@@ -60,6 +62,7 @@ func (p Plan) AtLeast(o Plan) Plan {
 	both.Violations = max(p.Violations, o.Violations)
 	both.Sum = max(p.Sum, o.Sum)
 	both.Pods = max(p.Pods, o.Pods)
+	both.Devices = max(p.Devices, o.Devices)
 	both.Waits = max(p.Waits, o.Waits)
 	both.Pinned = max(p.Pinned, o.Pinned)
 	both.Cost = p.Cost
@@ -80,6 +83,7 @@ func (p Plan) Compare(o Plan) int {
 		p.Cost.Compare(o.Cost),
 		cmp.Compare(p.Sum, o.Sum),
 		cmp.Compare(p.Pods, o.Pods),
+		cmp.Compare(p.Devices, o.Devices),
 		cmp.Compare(o.Start, p.Start),
 		cmp.Compare(p.Waits, o.Waits))
 }

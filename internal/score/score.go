@@ -1,5 +1,5 @@
-// Package score is what evicting pods costs, by the five criteria that
-// kube-scheduler chooses between nodes by and by the caller's own cost. A [Score] is
+// Package score is what evicting pods costs, by the five criteria that kube-scheduler
+// chooses between nodes by, by their devices and by the caller's own cost. A [Score] is
 // for the choice between nodes, a [Plan] for gangs and tenants. The exact search
 // for gangs has a smaller type of its own, cover.Cost.
 package score
@@ -16,6 +16,7 @@ type Score struct {
 	Top        int64 // own priority of the first listed pod; lower is better
 	Sum        int64 // of the weights of the pods; smaller is better
 	Pods       int64 // fewer are better
+	Devices    int64 // that the pods hold; fewer are better, and it is zero unless they count
 	Start      int64 // earliest start among the pods of the highest priority; later is better
 
 	// Highest is the highest own priority, which Start belongs to. It is no
@@ -60,6 +61,7 @@ func (s *Score) Add(o *Score) {
 	s.Violations += o.Violations
 	s.Sum += o.Sum
 	s.Pods += o.Pods
+	s.Devices += o.Devices
 	s.Cost = s.Cost.Plus(o.Cost)
 	s.Pinned += o.Pinned
 	s.startWith(o.Highest, o.Start)
@@ -74,7 +76,7 @@ func (s *Score) startWith(priority, start int64) {
 	}
 }
 
-// Compare compares by the five criteria in turn. It is negative if s is better.
+// Compare compares by the five criteria in turn, with the devices before the start. It is negative if s is better.
 func (s *Score) Compare(o *Score) int {
 	switch {
 	case s.Violations != o.Violations:
@@ -85,13 +87,15 @@ func (s *Score) Compare(o *Score) int {
 		return BySum(s, o)
 	case s.Pods != o.Pods:
 		return ByPods(s, o)
+	case s.Devices != o.Devices:
+		return ByDevices(s, o)
 	}
 	return ByStart(s, o)
 }
 
-// Criteria are the five in their order, then the cost and the pinned pods, for comparing by one
-// alone. Each is negative if a is better.
-var Criteria = [...]func(a, b *Score) int{ByViolations, ByTop, BySum, ByPods, ByStart, ByCost, ByPinned}
+// Criteria are the five in their order, then the cost, the pinned pods and the devices, for comparing
+// by one alone. Each is negative if a is better.
+var Criteria = [...]func(a, b *Score) int{ByViolations, ByTop, BySum, ByPods, ByStart, ByCost, ByPinned, ByDevices}
 
 func ByViolations(a, b *Score) int { return cmp.Compare(a.Violations, b.Violations) }
 
@@ -106,3 +110,5 @@ func ByStart(a, b *Score) int { return cmp.Compare(b.Start, a.Start) }
 func ByCost(a, b *Score) int { return a.Cost.Compare(b.Cost) }
 
 func ByPinned(a, b *Score) int { return cmp.Compare(a.Pinned, b.Pinned) }
+
+func ByDevices(a, b *Score) int { return cmp.Compare(a.Devices, b.Devices) }

@@ -65,11 +65,11 @@ func TestCompareIsLexicographic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(name string) Score {
 			n := rapid.Int64Range(-1, 1)
-			return Score{n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), Total{}, 0}
+			return Score{n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), n.Draw(t, name), Total{}, 0}
 		}
 		a, b := draw("a"), draw("b")
 		want := 0
-		for _, x := range [][2]int64{{a.Violations, b.Violations}, {a.Top, b.Top}, {a.Sum, b.Sum}, {a.Pods, b.Pods}, {b.Start, a.Start}} {
+		for _, x := range [][2]int64{{a.Violations, b.Violations}, {a.Top, b.Top}, {a.Sum, b.Sum}, {a.Pods, b.Pods}, {a.Devices, b.Devices}, {b.Start, a.Start}} {
 			if want == 0 && x[0] != x[1] {
 				want = 1
 				if x[0] < x[1] {
