@@ -298,7 +298,7 @@ func (s *gangSearch) evictableOn(n *gangNode, top int64) *evictable {
 			wait := cover.Item{Amounts: amounts, Cost: cover.Cost{Count: cost.Waits, Start: score.Never}}
 			g.waits, g.waitRefs = append(g.waits, wait), append(g.waitRefs, x.Ref)
 		case x.Seats > 1 && cost.Waits == 0 && s.spansNodes(&x):
-			g.addEachPod(s, &x, amounts, cost.Start)
+			g.addEachPod(s, &x, amounts, cost)
 			continue
 		default:
 			g.add(s, x.Ref, cover.Item{Amounts: amounts, Cost: cost})
@@ -318,14 +318,15 @@ func (g *evictable) add(s *gangSearch, ref int32, item cover.Item) {
 
 // addEachPod adds a group's pods as equal items, for a [shortlist]. The solver's bounds are weak if one item costs several times
 // as much as the others.
-func (g *evictable) addEachPod(s *gangSearch, x *columnar.Resident, amounts []int64, start int64) {
+func (g *evictable) addEachPod(s *gangSearch, x *columnar.Resident, amounts []int64, cost cover.Cost) {
 	pods := int64(x.Seats)
 	for i := range pods {
 		part := make([]int64, len(amounts))
 		for j, amount := range amounts {
 			part[j] = (amount + i) / pods // the parts add up to the amount
 		}
-		g.add(s, x.Ref, cover.Item{Amounts: part, Cost: cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Start: start}})
+		each := cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Devices: (cost.Devices + i) / pods, Start: cost.Start}
+		g.add(s, x.Ref, cover.Item{Amounts: part, Cost: each})
 	}
 }
 
@@ -362,10 +363,10 @@ func (s *gangSearch) size(amounts []int64) float64 {
 // cost is what evicting a resident's pods on this node costs, where no budget is violated and top is
 // the highest priority. Of those of that priority the start counts, on whatever node they run.
 func (s *gangSearch) cost(n *gangNode, x *columnar.Resident, top int64) cover.Cost {
-	c := cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Start: score.Never}
+	c := cover.Cost{Sum: score.Weight(x.Priority), Count: 1, Devices: s.devicesOf(x.Ref), Start: score.Never}
 	start := x.Start
 	if rest := s.restOf(n, x); rest != nil {
-		c.Sum, c.Count, c.Waits, start = rest.cost.Sum, rest.cost.Pods, rest.cost.Waits, rest.cost.Start
+		c.Sum, c.Count, c.Devices, c.Waits, start = rest.cost.Sum, rest.cost.Pods, rest.cost.Devices, rest.cost.Waits, rest.cost.Start
 	} else if x.Ref < 0 {
 		u := s.table.Unit(^x.Ref)
 		c.Sum, c.Count, start = u.Cost.Sum, u.Cost.Pods, u.Cost.Start
@@ -374,11 +375,14 @@ func (s *gangSearch) cost(n *gangNode, x *columnar.Resident, top int64) cover.Co
 	case !s.spansNodes(x):
 	case c.Waits == 0:
 		c.Sum, c.Count = pods*score.Weight(x.Priority), pods
+		if c.Devices > 0 {
+			c.Devices = devicesOf(s.partOn(n, x))
+		}
 	case c.Count == 0:
 		c.Waits = pods
 	default:
 		here := s.tenancy().costOf(s.partOn(n, x))
-		c.Sum, c.Count, c.Waits = here.Sum, here.Pods, here.Waits
+		c.Sum, c.Count, c.Devices, c.Waits = here.Sum, here.Pods, here.Devices, here.Waits
 	}
 	if s.top(n, x) == top {
 		c.Start = start

@@ -93,6 +93,9 @@ func newShortlist(in attemptInput) *shortlist {
 // search sets bestPlan. It reports false if it has stopped early, because the gang will not use that plan or a better one.
 func (l *shortlist) search() (isComplete bool) {
 	outlook := l.cluster.outlookFor(l.gang, l.highest, l.dueBy)
+	if l.weighing != nil {
+		outlook = outlook.Weighed(l.weighing.Holdings)
+	}
 	for _, d := range l.promisingDomains(outlook) {
 		if !l.goesOn() || l.bestPlan != nil && l.bestCost.Compare(d.least) <= 0 {
 			break

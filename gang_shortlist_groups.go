@@ -67,7 +67,7 @@ func (l *shortlist) priceOf(cost score.Plan) cover.Cost {
 	if cost.Top < l.highest {
 		cost.Start = score.Never
 	}
-	return cover.Cost{Sum: cost.Sum, Count: cost.Pods, Start: cost.Start, Waits: cost.Waits}
+	return cover.Cost{Sum: cost.Sum, Count: cost.Pods, Devices: cost.Devices, Start: cost.Start, Waits: cost.Waits}
 }
 
 // partlyUsedGroup returns an open group that some shares count on, but not with all its pods. It prefers the one that they use most.

@@ -159,14 +159,14 @@ func (l *shortlist) beside(paid cover.Cost) pricing {
 // waitsSince is the pricing that finds the fewest pods to wait for, once the start of the best plan is known. The first search
 // may miss that, because it lets a later start win even in a share that does not have the plan's earliest victim.
 //
-// A share that starts too early cannot be in a best plan, which one more victim expresses. A ranking orders by waits only where the
+// A share that starts too early cannot be in a best plan, which one more device expresses. A ranking orders by waits only where the
 // starts are equal, so after a later start may come a node without any.
 func (l *shortlist) waitsSince(start int64) pricing {
 	price := func(c cover.Cost, waits int64) cover.Cost {
 		if c.Start < start {
-			return cover.Cost{Sum: c.Sum, Count: c.Count + 1, Start: score.Never}
+			return cover.Cost{Sum: c.Sum, Count: c.Count, Devices: c.Devices + 1, Start: score.Never}
 		}
-		return cover.Cost{Sum: c.Sum, Count: c.Count, Start: score.Never, Waits: waits}
+		return cover.Cost{Sum: c.Sum, Count: c.Count, Devices: c.Devices, Start: score.Never, Waits: waits}
 	}
 	fewest := make(map[*share]int64)
 	ofShare := func(x *share) cover.Cost {

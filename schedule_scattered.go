@@ -14,7 +14,7 @@ import (
 // scatteredDevices describes the first device of which the idle amount is enough for a gang, but is in the wrong places. It
 // returns "" if there is none, or if too little of any device is idle.
 func (s *sizeCheck) scatteredDevices(g *Gang) (remark string) {
-	for _, device := range devicesOf(g.Members) {
+	for _, device := range requestedDevices(g.Members) {
 		request := func(p *Pod) int64 { return p.Requests[device] }
 		wanted := g.least(request)
 		if wanted == 0 {
@@ -35,8 +35,8 @@ func (s *sizeCheck) scatteredDevices(g *Gang) (remark string) {
 	return remark
 }
 
-// devicesOf returns the devices that some pods request, by name.
-func devicesOf(pods []*Pod) (devices []string) {
+// requestedDevices returns the devices that some pods request, by name.
+func requestedDevices(pods []*Pod) (devices []string) {
 	for _, p := range pods {
 		for name := range p.Requests {
 			if quota.IsDevice(name) && !slices.Contains(devices, name) {

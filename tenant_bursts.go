@@ -5,6 +5,7 @@ import (
 
 	"slices"
 
+	"example.com/preemption/internal/columnar"
 	"example.com/preemption/internal/score"
 )
 
@@ -22,6 +23,9 @@ func (c *contest) sparingWorkloads(winner *Candidate, orders []Order) *Candidate
 	beats := func(cost, bound score.Plan) bool { return cost.Reachable() && !c.ties && cost.Compare(bound) <= 0 }
 	limit := c.limit
 	limit.Start = math.MinInt64
+	if f.weighing != nil { // an alternative may have any start
+		c.mayBeAsLight = columnar.AllNodes(len(f.cluster.nodes))
+	}
 	for node := 0; node < len(f.cluster.slots) && !f.failed; node++ {
 		if _, isWithin := c.leastPods(node, &limit); !isWithin {
 			continue

@@ -31,7 +31,9 @@ type contest struct {
 	coming           *columnar.Coming
 	highestVictim    int64 // no running pod of a higher own priority may go
 	leastRunning     []leastPod
-	hasRoom, mayWait columnar.NodeSet // the latter also has the nodes where the terminating pods may leave enough
+	hasRoom, mayWait columnar.NodeSet  // the latter also has the nodes where the terminating pods may leave enough
+	missing          []columnar.Demand // memory of weigh
+	mayBeAsLight     columnar.NodeSet  // with a weighing, the nodes where one victim may beat the best
 }
 
 // After so many failures the bounds apply the rank rule too. Most decisions are quicker without it, but a pod that only this
@@ -79,6 +81,7 @@ func (c *contest) leastPods(node int, limit *score.Score) (least score.Score, is
 		return least, false
 	}
 	least.AddPod(int32(first.priority), first.start)
+	c.weigh(node, &least, limit)
 	if isWithin = least.Compare(limit) <= 0; !isWithin || len(cluster.unitOf) > 0 && table.HasUnits(node) {
 		return least, isWithin
 	}
@@ -101,20 +104,50 @@ func (c *contest) lastOfRow(node int, pods int64, limit *score.Score, skipsBarre
 		least.AddPod(priorities[i], table.Start(node, i))
 		least.Top = least.Highest
 	}
+	c.weigh(node, &least, limit)
 	return least, least.Pods == pods && least.Compare(limit) <= 0
+}
+
+// weigh adds the devices to a bound that ties with a limit in all criteria before them.
+func (c *contest) weigh(node int, least, limit *score.Score) {
+	w := c.fast.weighing
+	if w == nil || least.Top != limit.Top || least.Sum != limit.Sum || least.Pods != limit.Pods {
+		return
+	}
+	c.missing = c.missing[:0]
+	for _, d := range c.fast.search.Demands {
+		c.missing = append(c.missing, columnar.Demand{Dim: d.Dim, Amount: c.missingOn(node, d)})
+	}
+	if least.Pods == 1 {
+		devices, start := w.Alone(node, c.missing)
+		least.Devices, least.Start = devices, min(least.Start, start)
+	} else {
+		least.Devices = w.Least(least.Pods, c.missing)
+	}
+}
+
+func (c *contest) missingOn(node int, d columnar.Demand) int64 {
+	return saturated(d.Amount, -c.fast.cluster.engine.table.RoomAfter(c.coming, &c.fast.search, node, d.Dim))
 }
 
 // losesByOnePod needs no row, and is right about nearly all nodes if one victim is enough somewhere.
 func (c *contest) losesByOnePod(node int, limit *score.Score) bool {
 	p := c.leastRunning[node]
-	isDearer := p.priority > min(limit.Top, c.highestVictim) || p.priority == limit.Top && limit.Pods == 1 && p.start < limit.Start
+	isDearer := p.priority > min(limit.Top, c.highestVictim) || p.priority == limit.Top && limit.Pods == 1 && c.losesTie(node, limit)
 	return isDearer && !c.mayWait.Has(node) && !c.bounds.tenancy.costFirst
+}
+
+func (c *contest) losesTie(node int, limit *score.Score) bool {
+	if c.fast.weighing != nil {
+		return !c.mayBeAsLight.Has(node)
+	}
+	return c.leastRunning[node].start < limit.Start
 }
 
 func (c *contest) fewestVictims(node int) (pods int64) {
 	table := c.fast.cluster.engine.table
 	for _, d := range c.fast.search.Demands {
-		if missing := saturated(d.Amount, -table.RoomAfter(c.coming, &c.fast.search, node, d.Dim)); missing > 0 {
+		if missing := c.missingOn(node, d); missing > 0 {
 			pods = max(pods, (missing-1)/max(table.Largest(node, d.Dim), 1)+1)
 		}
 	}
@@ -123,7 +156,7 @@ func (c *contest) fewestVictims(node int) (pods int64) {
 
 // planOf turns a result of leastPods into a bound.
 func (c *contest) planOf(least score.Score) score.Plan {
-	bound := score.Plan{Top: least.Top, Sum: least.Sum, Pods: least.Pods, Start: least.Start}
+	bound := score.Plan{Top: least.Top, Sum: least.Sum, Pods: least.Pods, Devices: least.Devices, Start: least.Start}
 	if c.needsOwn && least.Pods > 0 {
 		bound.Own = 1
 	}
@@ -131,12 +164,18 @@ func (c *contest) planOf(least score.Score) score.Plan {
 }
 
 func limitOf(cost score.Plan) score.Score {
-	return score.Score{Top: cost.Top, Sum: cost.Sum, Pods: cost.Pods, Start: cost.Start}
+	return score.Score{Top: cost.Top, Sum: cost.Sum, Pods: cost.Pods, Devices: cost.Devices, Start: cost.Start}
 }
 
 // lead makes a plan the best so far.
 func (c *contest) lead(node int, k *Candidate, cost score.Plan) {
-	c.fast.leaders, c.least, c.leader = append(c.fast.leaders[:0], k), cost, node
+	c.fast.leaders, c.leader = append(c.fast.leaders[:0], k), node
+	c.limitTo(cost)
+}
+
+// limitTo rules out the plans that cost more.
+func (c *contest) limitTo(cost score.Plan) {
+	c.least = cost
 	c.bounds.tightenTo(cost)
 	c.needsOwn = cost.Own > 0 && !c.bounds.tenancy.plan.MayAvoidLastResorts()
 	switch {
@@ -146,6 +185,10 @@ func (c *contest) lead(node int, k *Candidate, cost score.Plan) {
 		c.limit = score.Score{Top: cost.Top, Sum: math.MaxInt64}
 	default:
 		c.limit = limitOf(cost)
+	}
+	if w := c.fast.weighing; w != nil && c.limit.Pods == 1 {
+		c.mayBeAsLight = c.fast.cluster.engine.table.OpenAfterOne(w.Holdings, c.fast.search.Demands, cost.Devices, cost.Start)
+		c.mayBeAsLight.Add(c.coming.Nodes)
 	}
 }
 
@@ -243,7 +286,7 @@ func (c *contest) run() {
 	var late []int
 	costs := make(map[int]score.Plan)
 	for node := 0; node < len(c.fast.cluster.slots) && !c.fast.failed && c.bounds.unmetCost.Reachable(); node++ {
-		if node == entered || c.losesByOnePod(node, &c.limit) {
+		if node == entered || c.fast.search.Refused.Has(node) || c.losesByOnePod(node, &c.limit) {
 			continue
 		}
 		exhausted := c.fast.search.Budget.Exhausted()
@@ -307,7 +350,12 @@ func (a *podArbiter) bestNode(f *fastSearch) *Result {
 	a.sharedTenancy.classifyQueues()
 	f.refuseUnselected()
 	all := a.newContest(f)
-	if !all.findPlanThatOnlyWaits() {
+	if w := f.weighing; w != nil {
+		ceiling := a.sharedTenancy.costOf(w.standing.Victims...)
+		ceiling.Violations, ceiling.Start, ceiling.Waits = int64(w.standing.Violations), w.start, math.MaxInt64
+		all.limitTo(ceiling)
+		all.run()
+	} else if !all.findPlanThatOnlyWaits() {
 		if all.least.Reachable() || all.failures > 0 {
 			all = a.newContest(f)
 		}

@@ -12,7 +12,7 @@ import (
 // Set says whether an evaluator and its later copies decide by the library's own rules, whatever the cluster's mode.
 func Set(e *preemption.Evaluator, own bool) { unpublished.Of(e).Set(e, own) }
 
-// WithoutSparing returns a copy of an evaluator that keeps its cheapest answer, even if that evicts a last replica or a pinned pod.
+// WithoutSparing returns a copy of an evaluator that keeps its cheapest answer, even if that evicts a last replica, a pinned pod or more devices.
 func WithoutSparing(e preemption.Evaluator) preemption.Evaluator {
 	unpublished.Of(&e).StopSparing(&e)
 	return e

@@ -170,12 +170,15 @@ func (x *crowd) addTeams() {
 }
 
 // price returns what the victims cost by all criteria of a gang's order.
-func price(r *preemption.GangResult) score.Plan {
+func price(r *preemption.GangResult, byDevices bool) score.Plan {
 	cost := score.Free
 	for _, p := range r.Delete {
 		cost = cost.Plus(score.PlanOfPod(p.Priority, p.Start.UnixNano()))
 		if p.Queue == "team0" {
 			cost.Own = 1
+		}
+		if byDevices {
+			cost.Devices += p.Requests["gpu"]
 		}
 	}
 	cost.Violations, cost.Waits = int64(r.Violations), int64(len(r.Terminating))
@@ -200,13 +203,25 @@ func TestShortlistIsAsCheapAsTheSearchOfAllNodes(t *testing.T) {
 			for _, m := range g.Members {
 				m.Owner = preemption.Owner{} // a restarted job's wait would replace the plan
 			}
+			// The hook names the winner of the last search. With Orders that is the first, because none looks for fewer devices.
 			var hook attempts.Hook
-			r := legalPlan(t, fixture.Hooked(t, &hook), x.evaluator, c, g, preemption.BestPlacement{})
+			plain, skipping := x.evaluator, fixture.Hooked(t, &attempts.Hook{Skip: shortlist})
+			plain.Orders = preemption.DefaultOrders()
+			r := legalPlan(t, fixture.Hooked(t, &hook), plain, c, g, preemption.BestPlacement{})
+			wantNoDearer := func(e preemption.Evaluator, byDevices bool) {
+				all := legalPlan(t, skipping, e, c, g, preemption.BestPlacement{})
+				is, other := price(r, byDevices), price(all, byDevices)
+				if !r.Exact || placed(r) < len(g.Members) || placed(all) == placed(r) && is.Compare(other) > 0 {
+					t.Errorf("seed %d, %s: the shortlist's plan costs %+v, and the other one %+v", seed, g, is, other)
+				}
+			}
 			if hook.Winner == shortlist {
 				proved++
-				all := legalPlan(t, fixture.Hooked(t, &attempts.Hook{Skip: shortlist}), x.evaluator, c, g, preemption.BestPlacement{})
-				if !r.Exact || placed(r) < len(g.Members) || placed(all) == placed(r) && price(r).Compare(price(all)) > 0 {
-					t.Errorf("seed %d, %s: the shortlist's plan costs %+v, and the other one %+v", seed, g, price(r), price(all))
+				wantNoDearer(plain, false)
+				if seed%3 == 0 && !x.state.AsKubeScheduler {
+					if r = legalPlan(t, fixture.Strict(t), x.evaluator, c, g, preemption.BestPlacement{}); r.Exact {
+						wantNoDearer(x.evaluator, true)
+					}
 				}
 			}
 			if err := c.CommitGroup(r); err != nil {
@@ -226,7 +241,7 @@ func TestShortlistEvictsNoMoreInACycle(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return min(len(d.Refusal), 1), price(&preemption.GangResult{Delete: d.Stop})
+			return min(len(d.Refusal), 1), price(&preemption.GangResult{Delete: d.Stop}, true)
 		}
 		return 0, score.Free
 	}

@@ -10,7 +10,7 @@ import (
 	"example.com/preemption/simulate"
 )
 
-// This file explains the decisions in which the plugin spares a last replica, a unique pod or a pinned one.
+// This file explains the decisions in which the plugin spares a last replica, a unique pod, a pinned one, or devices.
 
 func withoutSparing(e preemption.Evaluator) *preemption.Evaluator {
 	e.Contrast = false

@@ -1,0 +1,160 @@
+package preemption
+
+import (
+	"math"
+	"slices"
+
+	"example.com/preemption/internal/columnar"
+	"example.com/preemption/internal/score"
+)
+
+// Among equally many victims of equal priorities, those that hold fewer devices go first. Victims that hold fewer are called lighter.
+//
+// The rule is a step of revision.go, and no criterion of the first search. Otherwise it would draw evictions to the pods without
+// devices, and those are often last replicas and the agents of nodes. As a step it can only exchange victims for ones that do no more harm.
+
+// A weighing makes a pass search for victims that cost as much as those which stand, and compare their devices before their starts.
+type weighing struct {
+	*columnar.Holdings
+	standing *Candidate
+	// start is what victims with as many devices have to beat: score.Never if only lighter ones are of use.
+	start int64
+}
+
+var ordersByDevices = []Order{FewestViolations, LowestHighestPriority, LowestPrioritySum, FewestPods, fewestDevices, LatestStart}
+
+// evictFewerDevices searches for lighter victims. If the lightest do more harm, it searches again without the pods that do.
+func (d *deliberation) evictFewerDevices() *revision {
+	if !d.takes(sparesDevices) || runningDevices(&d.standing.Candidate) == 0 {
+		return nil
+	}
+	// The first pass may evict more kinds of pods, but it would return to the first victims if those are cheaper.
+	p := d.firstPass
+	if compareInOrder(&d.first.Candidate, &d.standing.Candidate, d.ordersBeforeDevices()) < 0 {
+		p = d.standingPass
+	}
+	p = d.weighed(p, score.Never)
+	if running := withoutTerminating(d.standing.Victims); devicesOf(running...) <= int64(countPods(running))*p.weighing.Lightest() {
+		return nil
+	}
+	if d.pod != nil {
+		nodes := d.nodesWithLighterVictims(p)
+		if nodes.Subtract(p.excluded); !slices.ContainsFunc(nodes, func(block uint64) bool { return block != 0 }) {
+			return nil
+		}
+		p.excluded = columnar.AllNodes(len(d.cluster.nodes))
+		p.excluded.Subtract(nodes)
+	}
+	v := &revision{pass: p, accepts: d.isLighterAndHarmless, reason: "holding fewer devices", breaksTie: true}
+	v.otherwise = func(k *Candidate) *revision {
+		if len(k.Victims) == 0 || !d.isBetterBeforeStart(k) {
+			return nil
+		}
+		again := *v
+		again.pass, again.otherwise = d.amongHarmless(p), nil
+		return &again
+	}
+	return v
+}
+
+// weighed returns a pass with a weighing. It searches for the best victims, because the reprieve of a node knows no devices.
+func (d *deliberation) weighed(p pass, start int64) pass {
+	p = p.clone()
+	standing := d.standing.Candidate
+	p.Orders, p.victimSearch = ordersByDevices, bestVictims
+	p.weighing = &weighing{d.cluster.holdingsFor(standing.Victims), &standing, start}
+	return p
+}
+
+// nodesWithLighterVictims leaves out the nodes that lack too much for that. Where all jobs are alike, that is every node.
+func (d *deliberation) nodesWithLighterVictims(p pass) columnar.NodeSet {
+	c, victims := d.cluster, d.standing.Victims
+	waitsForFree := p.mode.follows(waitingIsFree)
+	if waitsForFree {
+		victims = withoutTerminating(victims)
+	}
+	q, pods, devices := c.roomQuery(d.pod, p.countedDemands(d.pod)), countPods(victims), devicesOf(victims...)-1
+	demands := q.Demands
+	var possible bool
+	if q.Demands, possible = p.weighing.Rest(demands, int64(pods), devices); !possible {
+		return nil
+	}
+	if waitsForFree && p.newArbiter(d.ctx, c, d.pod).outranksNominees() {
+		q.Priority = math.MaxInt32
+	}
+	nodes := c.openNow(q)
+	if pods == 1 {
+		nodes.Intersect(c.engine.table.OpenAfterOne(p.weighing.Holdings, demands, devices, math.MinInt64))
+	}
+	if waitsForFree && len(q.Demands) > 0 {
+		nodes.Add(c.openAfter(anyDeparture, q, columnar.AllDepartures))
+	} else if waitsForFree {
+		nodes.Add(c.comingRoom(anyDeparture).Nodes)
+	}
+	return nodes
+}
+
+func runningDevices(k *Candidate) int64 { return devicesOf(withoutTerminating(k.Victims)...) }
+
+// ordersBeforeDevices returns those of the first pass up to the start.
+func (d *deliberation) ordersBeforeDevices() []Order {
+	var orders []Order
+	if d.pod != nil {
+		orders = d.firstPass.ordersIn(d.cluster, d.pod)
+	} else {
+		orders = d.firstPass.newTenancy(d.ctx, d.cluster, d.gang).orders()
+	}
+	return orders[:slices.IndexFunc(orders, Order.isLatestStart)]
+}
+
+func (d *deliberation) isBetterBeforeStart(k *Candidate) bool {
+	was := &d.standing.Candidate
+	order := compareInOrder(k, was, d.ordersBeforeDevices())
+	return order < 0 || order == 0 && (compareDevices(k, was) < 0 || runningDevices(k) < runningDevices(was))
+}
+
+func (d *deliberation) isLighterAndHarmless(k *Candidate) bool {
+	l, was := d.firstPass.losses(), &d.standing.Candidate
+	if runningDevices(k) >= runningDevices(was) || !asCheap(k, was, d.ordersBeforeDevices()) || !d.cluster.protectsAsMuch(k, was) {
+		return false
+	}
+	pinned := func(k *Candidate) int64 { return countPinned(l.newlyLost(k.Victims)...) }
+	return l.losesNoMore(k, was) && pinned(k) <= pinned(was) && l.countDepleted(k, depletesDamaged) <= l.countDepleted(was, depletesDamaged) &&
+		!slices.ContainsFunc(k.Pods(), d.delaysStart())
+}
+
+// delaysStart returns a test for the terminating pods that are not worth a few devices. A deleted pod may hang, and so may an earlier
+// victim that is overdue. Another may take hours to stop.
+func (d *deliberation) delaysStart() func(*Pod) bool {
+	c, awaited := d.cluster, make(map[*Pod]bool)
+	for _, p := range d.standing.Pods() {
+		awaited[p] = true
+	}
+	now, notBefore := c.present(), d.notBefore()
+	return func(p *Pod) bool {
+		return p.Termination != NotTerminating && !awaited[p] && (isDeleted(p) || p.wasDueBefore(notBefore) || c.timeToStop(p, now) > longWait)
+	}
+}
+
+// amongHarmless narrows a pass to the victims that stand, and to others that are lighter than those together and do no harm.
+func (d *deliberation) amongHarmless(p pass) pass {
+	c, l, was, delaysStart := d.cluster, p.losses(), &d.standing.Candidate, d.delaysStart()
+	kept := keptPods{from: math.MinInt32, unique: true, tasksMayGo: true, except: make(map[int32]bool)}
+	for _, x := range was.Pods() {
+		kept.except[c.pods.numberOf(x)] = true
+	}
+	harms := func(x *Pod) bool {
+		if !l.runs(x) {
+			return delaysStart(x)
+		}
+		_, harm := l.depletionByPod(x, 1)
+		isDriver := !isReplica(x) && l.runningIn(ownedBy(x)).pods > 0
+		return (harm == depletesDamaged || isDriver) && !kept.except[c.pods.numberOf(x)]
+	}
+	held := runningDevices(was)
+	p.ofRunning = unknownVerdict
+	p.narrowEligible(func(_ *Pod, v *Victim, n *Node) bool {
+		return n != v.Nodes[0] || !slices.ContainsFunc(v.Pods, harms) && devicesOf(withoutTerminating([]*Victim{v})...) < held
+	})
+	return d.keeping(p, kept)
+}
