@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
@@ -53,6 +54,30 @@ func TestLastReplicasGoLastInABurst(t *testing.T) {
 
 			s.args.Shadow = true
 			newPolicyBench(t, s).wantEvicts(urgent("a"), "n1", "checkout-n1-0")
+		})
+	}
+}
+
+// train is the younger job, so kube-scheduler evicts it.
+func TestJobWithFewerGPUsIsEvicted(t *testing.T) {
+	for more, want := range map[string][2]string{
+		"": {"n1", "notebook"}, "crossCheck: Full": {"n1", "notebook"}, "nodes: Sample": {"n1", "notebook"}, "shadow: true": {"n2", "train"},
+	} {
+		t.Run(more, func(t *testing.T) {
+			args, err := parseArgs(&runtime.Unknown{Raw: []byte("{" + more + "}")})
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := setup{args: *args}
+			for i, name := range []string{"notebook", "train"} {
+				n, gpus := node(fmt.Sprint("n", i+1), 2000), *resource.NewQuantity(int64(1+7*i), resource.DecimalSI)
+				job := ownedBy("Job", name, pod(name, n.Name, 10, 2000, int64(i+1)))
+				n.Status.Allocatable["example.com/gpu"], job.Spec.Containers[0].Resources.Requests["example.com/gpu"] = gpus, gpus
+				s.nodes, s.pods = append(s.nodes, n), append(s.pods, job)
+			}
+			b := newPolicyBench(t, s)
+			b.wantEvicts(urgent("a"), want[0], want[1])
+			b.wantAgreement()
 		})
 	}
 }

@@ -1,6 +1,9 @@
 package command
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // checkout has one pod, which is on the first of equally good nodes. search has three.
 func TestThePluginSparesLastReplicas(t *testing.T) {
@@ -45,6 +48,19 @@ func TestThePluginSparesLastReplicas(t *testing.T) {
 	for _, question := range []string{"explain p", "simulate"} {
 		runSilentCases(t, []commandCase{{"nothing to spare", manyFullNodes(3) + urgent("p", 4), "", question + text, 0, "sparing|protected by|prefers other"}})
 	}
+}
+
+// train is on the first of two equally good nodes, and has eight GPUs.
+func TestThePluginSparesDevices(t *testing.T) {
+	withGPUs := func(doc, count string) string {
+		return strings.ReplaceAll(doc, "cpu: 4", "cpu: 4, example.com/gpu: "+count)
+	}
+	cluster := withGPUs(filledBy("train", "Job", "a1"), "8") + withGPUs(filledBy("notebook", "Job", "b1"), "1") + podDoc("p", "Job", "", 100, 4, "")
+	runCases(t, []commandCase{
+		{"kube-scheduler", cluster, "", "explain p -o name", 0, "^pod/train-a1\n"},
+		{"the plugin", cluster, "", "explain p" + withPluginArgs(t, ""), 0, "^pod/notebook-b1\n"},
+		{"the explanation", cluster, "", "explain p" + withPluginArgs(t, "") + " -o wide", 0, "victims on b1 are chosen for holding fewer devices"},
+	})
 }
 
 // The last pod of checkout is spared on a1, where neverEvict may also protect the pod of db.
