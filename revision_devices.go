@@ -39,7 +39,7 @@ func (d *deliberation) evictFewerDevices() *revision {
 	}
 	if d.pod != nil {
 		nodes := d.nodesWithLighterVictims(p)
-		if nodes.Subtract(p.excluded); !slices.ContainsFunc(nodes, func(block uint64) bool { return block != 0 }) {
+		if nodes.Subtract(p.excluded); nodes.IsEmpty() {
 			return nil
 		}
 		p.excluded = columnar.AllNodes(len(d.cluster.nodes))
@@ -107,6 +107,7 @@ func (d *deliberation) ordersBeforeDevices() []Order {
 	return orders[:slices.IndexFunc(orders, Order.isLatestStart)]
 }
 
+// isBetterBeforeStart reports whether a candidate was refused although it is cheaper or lighter, so that a narrower search may help.
 func (d *deliberation) isBetterBeforeStart(k *Candidate) bool {
 	was := &d.standing.Candidate
 	order := compareInOrder(k, was, d.ordersBeforeDevices())

@@ -72,8 +72,8 @@ func apartByHost(_ *fleet, _ int, p *preemption.Pod) {
 	p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
 }
 
-// withGPUs gives each node eight GPUs, and each pod one.
-func withGPUs(f *fleet, i int, p *preemption.Pod) {
+// asGPUJobs gives each node eight GPUs, and each pod one.
+func asGPUJobs(f *fleet, i int, p *preemption.Pod) {
 	f.Nodes[i%len(f.Nodes)].Allocatable[gpu], p.Requests[gpu] = 8, 1
 	p.Owner = preemption.Owner{Kind: "Job", Name: p.Name}
 }
@@ -156,6 +156,26 @@ func scattered(features ...feature) func(*fleet) {
 	}
 }
 
+// gpuBurst fills each node with jobs of 4, 2, 1 and 1 GPUs. The pending pods need one.
+func gpuBurst(running, pending feature) func(*fleet) {
+	return func(f *fleet) {
+		for _, gpus := range []int64{4, 2, 1, 1} {
+			f.batch(1, 0, placed, asGPUJobs, withGPUs(gpus), running)
+		}
+		f.batch(2, 5, asGPUJobs, pending)
+	}
+}
+
+func asItIs(*fleet, int, *preemption.Pod) {}
+
+func inGPUTeam(name string) feature {
+	return func(f *fleet, _ int, p *preemption.Pod) {
+		if p.Queue = name; f.Queues == nil {
+			f.Queues = []*preemption.Queue{{Name: "borrower"}, {Name: "lender", Guarantee: preemption.Resources{gpu: 8 * int64(len(f.Nodes))}}}
+		}
+	}
+}
+
 func rolloutInTeams(features ...feature) func(*fleet) {
 	return func(f *fleet) {
 		f.batch(30, 20, placed, inTenTeams)
@@ -178,18 +198,18 @@ var cycleRows = []struct {
 		f.batch(2, 0)
 		f.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Pack = preemption.CPU }
 	}},
-	{"fit on GPUs", func(f *fleet) { f.batch(2.5, 5, placed, withGPUs); f.batch(2, 0, withGPUs) }},
+	{"fit on GPUs", func(f *fleet) { f.batch(2.5, 5, placed, asGPUJobs); f.batch(2, 0, asGPUJobs) }},
 	{"fit on GPUs in gangs", func(f *fleet) {
-		f.batch(2.5, 5, placed, withGPUs)
-		f.batch(2, 0, withGPUs, inGangsOfEight(preemption.PodGroup{}))
+		f.batch(2.5, 5, placed, asGPUJobs)
+		f.batch(2, 0, asGPUJobs, inGangsOfEight(preemption.PodGroup{}))
 	}},
 	{"fit on GPUs in racks", func(f *fleet) {
-		f.batch(2.5, 5, placed, withGPUs)
-		f.batch(2, 0, withGPUs, inGangsOfEight(preemption.PodGroup{Within: "rack"}))
+		f.batch(2.5, 5, placed, asGPUJobs)
+		f.batch(2, 0, asGPUJobs, inGangsOfEight(preemption.PodGroup{Within: "rack"}))
 	}},
 	{"fit on GPUs as one gang", func(f *fleet) {
-		f.batch(2.5, 5, placed, withGPUs)
-		f.batch(2, 0, withGPUs, inGangsOf(2*len(f.Nodes), preemption.PodGroup{}))
+		f.batch(2.5, 5, placed, asGPUJobs)
+		f.batch(2, 0, asGPUJobs, inGangsOf(2*len(f.Nodes), preemption.PodGroup{}))
 	}},
 	{"fit beside a resource for each node", func(f *fleet) { f.batch(10, 5, placed, onNamedNodes); f.batch(2, 0) }},
 	{"refused", func(f *fleet) { f.batch(32, 0, placed); f.batch(2, 0, unequal) }},
@@ -230,6 +250,9 @@ var cycleRows = []struct {
 	{"preempt under PDBs", func(f *fleet) { f.batch(32, 0, placed, underPDBs); f.batch(2, 5) }},
 	{"preempt among teams", func(f *fleet) { f.batch(32, 0, placed, inTeams(0, 5)); f.batch(2, 0, inTeams(5, 10)) }},
 	{"preempt in gangs", burst(inGangsOfEight(preemption.PodGroup{}))},
+	{"preempt GPU jobs", gpuBurst(asItIs, asItIs)},
+	{"preempt GPU jobs among teams", gpuBurst(inGPUTeam("borrower"), inGPUTeam("lender"))},
+	{"preempt GPU jobs in gangs", gpuBurst(asItIs, inGangsOfEight(preemption.PodGroup{}))},
 
 	// Each of these decisions still takes a millisecond or more.
 	{"slow/wait in teams of several priorities", rolloutInTeams(ofSevenPriorities)},
