@@ -88,6 +88,17 @@ func TestANodesOwnResourceSendsNoTaskToTheGPUs(t *testing.T) {
 	}
 }
 
+// One node counts its GPUs in 32 slices. The others' GPUs still outweigh a disk.
+func TestSlicesOnOneNodeHideNoGPUs(t *testing.T) {
+	asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+		s.addMachine("gpu0", resources{gpu: 8})
+		s.addMachine("gpu1", resources{gpu: 32})
+		s.addMachine("plain0", resources{"disk": 1})
+		s.addMachine("plain1", resources{"disk": 1})
+		s.wantOn("plain0", submit(asking(nil, "task", "")))
+	})
+}
+
 // Its GPUs look like a resource that is named after the node.
 func TestTheOnlyNodeWithGPUsIsAvoided(t *testing.T) {
 	for name, x := range map[string]struct{ gpus, plain resources }{
