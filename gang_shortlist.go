@@ -94,7 +94,7 @@ func newShortlist(in attemptInput) *shortlist {
 func (l *shortlist) search() (isComplete bool) {
 	outlook := l.cluster.outlookFor(l.gang, l.highest, l.dueBy)
 	if l.weighing != nil {
-		outlook = outlook.Weighed(l.weighing.Holdings)
+		outlook = outlook.Weighed(l.weighing.DeviceBounds)
 	}
 	for _, d := range l.promisingDomains(outlook) {
 		if !l.goesOn() || l.bestPlan != nil && l.bestCost.Compare(d.least) <= 0 {

@@ -3,6 +3,7 @@ package preemption
 import (
 	"math"
 	"slices"
+	"time"
 
 	"example.com/preemption/internal/columnar"
 	"example.com/preemption/internal/score"
@@ -15,7 +16,7 @@ import (
 
 // A weighing makes a pass search for victims that cost as much as those which stand, and compare their devices before their starts.
 type weighing struct {
-	*columnar.Holdings
+	*columnar.DeviceBounds
 	standing *Candidate
 	// start is what victims with as many devices have to beat: score.Never if only lighter ones are of use.
 	start int64
@@ -33,8 +34,23 @@ func (d *deliberation) evictFewerDevices() *revision {
 	if compareInOrder(&d.first.Candidate, &d.standing.Candidate, d.ordersBeforeDevices()) < 0 {
 		p = d.standingPass
 	}
+	v := d.searchLighter(p)
+	if v == nil {
+		return nil
+	}
+	v.otherwise = func(k *Candidate) *revision {
+		if len(k.Victims) == 0 || !d.isBetterBeforeStart(k) {
+			return nil
+		}
+		return d.searchLighter(d.amongHarmless(p))
+	}
+	return v
+}
+
+// searchLighter returns nil if the shapes of the pods show that a pass would find no lighter victims.
+func (d *deliberation) searchLighter(p pass) *revision {
 	p = d.weighed(p, score.Never)
-	if running := withoutTerminating(d.standing.Victims); devicesOf(running...) <= int64(countPods(running))*p.weighing.Lightest() {
+	if running := withoutTerminating(d.standing.Victims); !p.weighing.HasLighter(int64(countPods(running)), devicesOf(running...)) {
 		return nil
 	}
 	if d.pod != nil {
@@ -45,16 +61,7 @@ func (d *deliberation) evictFewerDevices() *revision {
 		p.excluded = columnar.AllNodes(len(d.cluster.nodes))
 		p.excluded.Subtract(nodes)
 	}
-	v := &revision{pass: p, accepts: d.isLighterAndHarmless, reason: "holding fewer devices", breaksTie: true}
-	v.otherwise = func(k *Candidate) *revision {
-		if len(k.Victims) == 0 || !d.isBetterBeforeStart(k) {
-			return nil
-		}
-		again := *v
-		again.pass, again.otherwise = d.amongHarmless(p), nil
-		return &again
-	}
-	return v
+	return &revision{pass: p, accepts: d.isLighterAndHarmless, reason: "holding fewer devices", breaksTie: true}
 }
 
 // weighed returns a pass with a weighing. It searches for the best victims, because the reprieve of a node knows no devices.
@@ -62,35 +69,46 @@ func (d *deliberation) weighed(p pass, start int64) pass {
 	p = p.clone()
 	standing := d.standing.Candidate
 	p.Orders, p.victimSearch = ordersByDevices, bestVictims
-	p.weighing = &weighing{d.cluster.holdingsFor(standing.Victims), &standing, start}
+	kinds := columnar.Replaceable
+	if !d.waitsForFree() {
+		kinds |= columnar.Terminating
+	}
+	if p.kept == nil || !p.kept.keepsAllIrreplaceable() {
+		kinds |= columnar.Irreplaceable
+	}
+	p.weighing = &weighing{d.cluster.deviceBoundsFor(standing.Victims, kinds), &standing, start}
 	return p
+}
+
+// waitsForFree reports whether terminating pods add nothing to the cost of the victims.
+func (d *deliberation) waitsForFree() bool {
+	return d.pod == nil || d.firstPass.mode.follows(waitingIsFree)
 }
 
 // nodesWithLighterVictims leaves out the nodes that lack too much for that. Where all jobs are alike, that is every node.
 func (d *deliberation) nodesWithLighterVictims(p pass) columnar.NodeSet {
 	c, victims := d.cluster, d.standing.Victims
-	waitsForFree := p.mode.follows(waitingIsFree)
+	waitsForFree := d.waitsForFree()
 	if waitsForFree {
 		victims = withoutTerminating(victims)
 	}
 	q, pods, devices := c.roomQuery(d.pod, p.countedDemands(d.pod)), countPods(victims), devicesOf(victims...)-1
-	demands := q.Demands
-	var possible bool
-	if q.Demands, possible = p.weighing.Rest(demands, int64(pods), devices); !possible {
-		return nil
-	}
 	if waitsForFree && p.newArbiter(d.ctx, c, d.pod).outranksNominees() {
 		q.Priority = math.MaxInt32
 	}
-	nodes := c.openNow(q)
+	rest, possible := *q, false
+	if rest.Demands, possible = p.weighing.Rest(q.Demands, int64(pods), devices); !possible {
+		return nil
+	}
+	var gettingMore columnar.NodeSet
+	if waitsForFree {
+		gettingMore = c.openAfter(anyDeparture, &rest, columnar.AllDepartures)
+	}
 	if pods == 1 {
-		nodes.Intersect(c.engine.table.OpenAfterOne(p.weighing.Holdings, demands, devices, math.MinInt64))
+		return p.weighing.OpenAfterOne(columnar.Weight{Devices: devices, Start: math.MinInt64}, c.engine.table.ByRoom(q, gettingMore))
 	}
-	if waitsForFree && len(q.Demands) > 0 {
-		nodes.Add(c.openAfter(anyDeparture, q, columnar.AllDepartures))
-	} else if waitsForFree {
-		nodes.Add(c.comingRoom(anyDeparture).Nodes)
-	}
+	nodes := c.openNow(&rest)
+	nodes.Add(gettingMore)
 	return nodes
 }
 
@@ -125,15 +143,15 @@ func (d *deliberation) isLighterAndHarmless(k *Candidate) bool {
 }
 
 // delaysStart returns a test for the terminating pods that are not worth a few devices. A deleted pod may hang, and so may an earlier
-// victim that is overdue. Another may take hours to stop.
+// victim that is overdue. Another may take longer to stop than the victims that stand.
 func (d *deliberation) delaysStart() func(*Pod) bool {
-	c, awaited := d.cluster, make(map[*Pod]bool)
+	c, now, notBefore := d.cluster, d.cluster.present(), d.notBefore()
+	awaited, longest := make(map[*Pod]bool), time.Duration(0)
 	for _, p := range d.standing.Pods() {
-		awaited[p] = true
+		awaited[p], longest = true, max(longest, c.timeToStop(p, now))
 	}
-	now, notBefore := c.present(), d.notBefore()
 	return func(p *Pod) bool {
-		return p.Termination != NotTerminating && !awaited[p] && (isDeleted(p) || p.wasDueBefore(notBefore) || c.timeToStop(p, now) > longWait)
+		return p.Termination != NotTerminating && !awaited[p] && (isDeleted(p) || p.wasDueBefore(notBefore) || c.timeToStop(p, now) > longest)
 	}
 }
 
@@ -152,9 +170,17 @@ func (d *deliberation) amongHarmless(p pass) pass {
 		isDriver := !isReplica(x) && l.runningIn(ownedBy(x)).pods > 0
 		return (harm == depletesDamaged || isDriver) && !kept.except[c.pods.numberOf(x)]
 	}
+	priority := d.members()[0].Priority
+	isLower := func(nominee *Pod) bool { return nominee.Priority < priority }
+	displaces := func(v *Victim, n *Node) bool {
+		return slices.ContainsFunc(c.nominated[n.Name], isLower) && !kept.except[c.pods.numberOf(v.Pods[0])]
+	}
 	held := runningDevices(was)
 	p.ofRunning = unknownVerdict
 	p.narrowEligible(func(_ *Pod, v *Victim, n *Node) bool {
+		if displaces(v, n) {
+			return false
+		}
 		return n != v.Nodes[0] || !slices.ContainsFunc(v.Pods, harms) && devicesOf(withoutTerminating([]*Victim{v})...) < held
 	})
 	return d.keeping(p, kept)

@@ -31,9 +31,8 @@ type contest struct {
 	coming           *columnar.Coming
 	highestVictim    int64 // no running pod of a higher own priority may go
 	leastRunning     []leastPod
-	hasRoom, mayWait columnar.NodeSet  // the latter also has the nodes where the terminating pods may leave enough
-	missing          []columnar.Demand // memory of weigh
-	mayBeAsLight     columnar.NodeSet  // with a weighing, the nodes where one victim may beat the best
+	hasRoom, mayWait columnar.NodeSet // the latter also has the nodes where the terminating pods may leave enough
+	mayBeAsLight     columnar.NodeSet // with a weighing, the nodes where one victim may beat the best
 }
 
 // After so many failures the bounds apply the rank rule too. Most decisions are quicker without it, but a pod that only this
@@ -114,20 +113,29 @@ func (c *contest) weigh(node int, least, limit *score.Score) {
 	if w == nil || least.Top != limit.Top || least.Sum != limit.Sum || least.Pods != limit.Pods {
 		return
 	}
-	c.missing = c.missing[:0]
-	for _, d := range c.fast.search.Demands {
-		c.missing = append(c.missing, columnar.Demand{Dim: d.Dim, Amount: c.missingOn(node, d)})
-	}
-	if least.Pods == 1 {
-		devices, start := w.Alone(node, c.missing)
-		least.Devices, least.Start = devices, min(least.Start, start)
+	if demands := c.fast.search.Demands; least.Pods == 1 {
+		alone := w.Alone(node, demands, c.roomOn, columnar.Heaviest)
+		least.Devices, least.Start = alone.Devices, min(least.Start, alone.Start)
 	} else {
-		least.Devices = w.Least(least.Pods, c.missing)
+		least.Devices = w.Least(least.Pods, demands, func(dim int) int64 { return c.roomOn(node, dim) })
 	}
 }
 
-func (c *contest) missingOn(node int, d columnar.Demand) int64 {
-	return saturated(d.Amount, -c.fast.cluster.engine.table.RoomAfter(c.coming, &c.fast.search, node, d.Dim))
+// roomOn counts the terminating pods as gone.
+func (c *contest) roomOn(node, dim int) int64 {
+	return c.fast.cluster.engine.table.RoomAfter(c.coming, &c.fast.search, node, dim)
+}
+
+// runByDevices is run for a pass with a weighing.
+func (c *contest) runByDevices(w *weighing) {
+	ceiling := c.bounds.tenancy.costOf(w.standing.Victims...)
+	ceiling.Violations, ceiling.Start, ceiling.Waits = int64(w.standing.Violations), w.start, math.MaxInt64
+	if c.limitTo(ceiling); c.limit.Pods == 1 {
+		if node := w.Likeliest(c.mayBeAsLight, columnar.Heaviest, c.fast.search.Demands, c.roomOn, nil); node != none {
+			c.enter(node)
+		}
+	}
+	c.run()
 }
 
 // losesByOnePod needs no row, and is right about nearly all nodes if one victim is enough somewhere.
@@ -147,7 +155,7 @@ func (c *contest) losesTie(node int, limit *score.Score) bool {
 func (c *contest) fewestVictims(node int) (pods int64) {
 	table := c.fast.cluster.engine.table
 	for _, d := range c.fast.search.Demands {
-		if missing := c.missingOn(node, d); missing > 0 {
+		if missing := saturated(d.Amount, -c.roomOn(node, d.Dim)); missing > 0 {
 			pods = max(pods, (missing-1)/max(table.Largest(node, d.Dim), 1)+1)
 		}
 	}
@@ -186,9 +194,9 @@ func (c *contest) limitTo(cost score.Plan) {
 	default:
 		c.limit = limitOf(cost)
 	}
-	if w := c.fast.weighing; w != nil && c.limit.Pods == 1 {
-		c.mayBeAsLight = c.fast.cluster.engine.table.OpenAfterOne(w.Holdings, c.fast.search.Demands, cost.Devices, cost.Start)
-		c.mayBeAsLight.Add(c.coming.Nodes)
+	if f, limit := c.fast, (columnar.Weight{Devices: cost.Devices, Start: cost.Start}); f.weighing != nil && c.limit.Pods == 1 {
+		c.mayBeAsLight = f.weighing.OpenAfterOne(limit, f.cluster.engine.table.ByRoom(&f.search, c.coming.Nodes))
+		c.mayBeAsLight.Subtract(f.search.Refused)
 	}
 }
 
@@ -351,10 +359,7 @@ func (a *podArbiter) bestNode(f *fastSearch) *Result {
 	f.refuseUnselected()
 	all := a.newContest(f)
 	if w := f.weighing; w != nil {
-		ceiling := a.sharedTenancy.costOf(w.standing.Victims...)
-		ceiling.Violations, ceiling.Start, ceiling.Waits = int64(w.standing.Violations), w.start, math.MaxInt64
-		all.limitTo(ceiling)
-		all.run()
+		all.runByDevices(w)
 	} else if !all.findPlanThatOnlyWaits() {
 		if all.least.Reachable() || all.failures > 0 {
 			all = a.newContest(f)

@@ -1,6 +1,7 @@
 package preemption
 
 import (
+	"cmp"
 	"slices"
 
 	"example.com/preemption/internal/best"
@@ -21,20 +22,21 @@ const (
 )
 
 // devicesHeld returns what a pod holds on its node, in eighths of a device and rounded down. Only the resource of which it holds the
-// most counts, because one GPU is often requested under several names.
-func devicesHeld(p *Pod, n *Node) (held int64) {
+// most counts, because one GPU is often requested under several names. Beside a whole device, other units are its memory or handles.
+func devicesHeld(p *Pod, n *Node) int64 {
+	var whole, shares int64
 	for name, amount := range p.Requests {
 		if amount == 0 || !quota.IsDevice(name) {
 			continue
 		}
 		if all := max(n.Allocatable[name], amount); all > mostWholeDevices {
-			const whole = devicesOfNode * oneDevice
-			held = max(held, whole-score.Share(whole, all-amount, all))
+			const ofNode = devicesOfNode * oneDevice
+			shares = max(shares, ofNode-score.Share(ofNode, all-amount, all))
 		} else {
-			held = max(held, amount*oneDevice)
+			whole = max(whole, amount*oneDevice)
 		}
 	}
-	return held
+	return cmp.Or(whole, shares)
 }
 
 func devicesOf(victims ...*Victim) (held int64) {

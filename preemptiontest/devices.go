@@ -1,6 +1,7 @@
 package preemptiontest
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 	"strings"
@@ -28,33 +29,36 @@ func deviceRuleOf(g groupRules, e *preemption.Evaluator) deviceRule {
 }
 
 // held adds up the devices of the running pods, in eighths. A pod counts with the resource of which it has the most. If its node
-// has more than 16 of that, they are shares of eight devices.
+// has more than 16 of that, they are shares of eight devices, and count only if the pod has no whole device.
 func (r deviceRule) held(pods []*preemption.Pod) (eighths int64) {
 	if r.nodes == nil {
 		return 0
 	}
 	for _, p := range running(pods) {
-		var most int64
+		var whole, shares int64
 		for name, amount := range p.Requests {
 			all := max(r.nodes[p.NodeName].Allocatable[name], amount)
 			switch share := big.NewInt(amount); {
 			case !isDevice(name):
 			case all <= 16:
-				most = max(most, 8*amount)
+				whole = max(whole, 8*amount)
 			default:
-				most = max(most, share.Mul(share, big.NewInt(64)).Div(share, big.NewInt(all)).Int64())
+				shares = max(shares, share.Mul(share, big.NewInt(64)).Div(share, big.NewInt(all)).Int64())
 			}
 		}
-		eighths += most
+		eighths += cmp.Or(whole, shares)
 	}
 	return eighths
 }
 
 // prefers reports whether the rule surely takes some rivals rather than the chosen pods, which are equal in all criteria before the
-// devices. The rule gives way to those that spare pods, so this is false wherever one of them might have a say.
+// devices. The rule gives way to those that spare pods and nominees, so this is false wherever one of them might have a say.
 func (r deviceRule) prefers(rivals, chosen []*preemption.Pod, rivalsStartedLater bool) bool {
 	is, was := r.held(rivals), r.held(chosen)
 	if r.nodes == nil || is > was || is == was && !rivalsStartedLater || len(running(chosen))+len(running(rivals)) < len(chosen)+len(rivals) {
+		return false
+	}
+	if slices.ContainsFunc(r.state.Pods, func(p *preemption.Pod) bool { return p.NodeName == "" && p.NominatedNode != "" }) {
 		return false
 	}
 	isSpecial := func(p *preemption.Pod) bool { return p.Unique || p.Pinned() }

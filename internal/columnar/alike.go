@@ -44,7 +44,7 @@ func (x *search) unlikeBest(block int, mask uint64) uint64 {
 // victim is as late as any set of that cost allows, but a resident with the same start might have served too.
 func (x *search) partThatDecides() (from, first int, ok bool) {
 	switch {
-	case x.bestNode == none || x.Verify != VerifyNone || x.Blocked != nil || x.Spared != nil || x.Holdings != nil || !x.goesByRequests(x.bestNode):
+	case x.bestNode == none || x.Verify != VerifyNone || x.Blocked != nil || x.Spared != nil || x.DeviceBounds != nil || !x.goesByRequests(x.bestNode):
 		return 0, 0, false
 	case x.plain && x.settledByLess():
 		return int(x.best[0]), int(x.best[0]), true

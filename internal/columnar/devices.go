@@ -2,6 +2,7 @@ package columnar
 
 import (
 	"math"
+	"math/bits"
 	"slices"
 
 	"example.com/preemption/internal/score"
@@ -15,32 +16,41 @@ import (
 //
 // A single victim has a closer bound, because it has to be one of the shapes of its own node.
 
-// Holdings say how many devices the residents hold, and bound those of any victims up to a priority. One goroutine uses the bounds.
-type Holdings struct {
+// DeviceBounds say how many devices the residents hold, and bound those of any victims. One goroutine uses the bounds.
+type DeviceBounds struct {
 	Of      func(ref int32) int64 // for a unit, on all its nodes
 	shapes  *Shapes
-	top     int64
+	victims Victims
 	largest []Shape                  // of all nodes and priorities
 	most    int64                    // the bounds do not tell apart more devices than these
 	freed   [MaxDimensions][][]int64 // by the number of pods, and then by the devices that they hold at most
 }
 
-// Holdings returns those for victims up to a top priority. Some pod has to be one.
-func (s *Shapes) Holdings(of func(ref int32) int64, top, mostDevices int64) *Holdings {
-	h := &Holdings{Of: of, shapes: s, top: top, most: mostDevices}
+// Victims are the pods that the bounds are about.
+type Victims struct {
+	Top   int64 // the highest priority
+	Kinds PodKind
+}
+
+func (v Victims) have(s *Shape) bool { return int64(s.Priority) <= v.Top && s.Kind&v.Kinds != 0 }
+
+// DeviceBounds returns those for some victims.
+func (s *Shapes) DeviceBounds(of func(ref int32) int64, victims Victims, mostDevices int64) *DeviceBounds {
+	h := &DeviceBounds{Of: of, shapes: s, victims: victims, most: mostDevices}
 	for _, shapes := range s.byBlock {
-		for _, shape := range shapes {
-			if int64(shape.Priority) <= top {
-				shape.Priority = 0
-				h.largest = merge(h.largest, &shape)
+		for i := range shapes {
+			if shape := &shapes[i]; victims.have(shape) {
+				h.largest, _ = merge(h.largest, &Shape{Devices: shape.Devices, Requests: shape.Requests})
 			}
 		}
 	}
 	return h
 }
 
-// Lightest returns the fewest devices that any pod holds.
-func (h *Holdings) Lightest() int64 { return int64(h.largest[0].Devices) }
+// HasLighter reports false if no so many victims hold fewer devices than these.
+func (h *DeviceBounds) HasLighter(pods, devices int64) bool {
+	return len(h.largest) > 0 && pods*int64(h.largest[0].Devices) < devices
+}
 
 // mostBoundedPods is about as many as a node has. More victims are a large job, of which the shapes say nothing.
 const mostBoundedPods = 128
@@ -49,7 +59,7 @@ const mostBoundedPods = 128
 const tooHeavy = -1
 
 // freedBy returns the most that so many pods free, by the devices that they hold at most.
-func (h *Holdings) freedBy(pods int64, dim int) []int64 {
+func (h *DeviceBounds) freedBy(pods int64, dim int) []int64 {
 	rows := h.freed[dim]
 	if rows == nil {
 		rows = [][]int64{make([]int64, h.most+1)}
@@ -70,11 +80,11 @@ func (h *Holdings) freedBy(pods int64, dim int) []int64 {
 	return rows[pods]
 }
 
-// Least bounds the devices of exactly so many pods that free what is missing.
-func (h *Holdings) Least(pods int64, missing []Demand) (devices int64) {
-	for _, m := range missing {
-		if m.Amount > 0 && m.Dim != Seat && pods <= mostBoundedPods {
-			i, _ := slices.BinarySearch(h.freedBy(pods, m.Dim), m.Amount)
+// Least bounds the devices of exactly so many pods that make a node with some room meet the demands.
+func (h *DeviceBounds) Least(pods int64, demands []Demand, room func(dim int) int64) (devices int64) {
+	for _, d := range demands {
+		if missing := score.Saturated(d.Amount, -room(d.Dim)); missing > 0 && d.Dim != Seat && pods <= mostBoundedPods {
+			i, _ := slices.BinarySearch(h.freedBy(pods, d.Dim), missing)
 			devices = max(devices, int64(i))
 		}
 	}
@@ -82,8 +92,8 @@ func (h *Holdings) Least(pods int64, missing []Demand) (devices int64) {
 }
 
 // Rest returns what a node has to have free already, if so many victims that hold at most these devices are to meet some demands
-// there. It reports false if there are no such victims.
-func (h *Holdings) Rest(demands []Demand, pods, devices int64) (rest []Demand, possible bool) {
+// there. An amount may be negative, because the node's nominees need room too. It reports false if there are no such victims.
+func (h *DeviceBounds) Rest(demands []Demand, pods, devices int64) (rest []Demand, possible bool) {
 	if pods > mostBoundedPods || devices > h.most {
 		return nil, true
 	}
@@ -95,53 +105,120 @@ func (h *Holdings) Rest(demands []Demand, pods, devices int64) (rest []Demand, p
 		if freed == tooHeavy {
 			return nil, false
 		}
-		if freed < d.Amount {
-			rest = append(rest, Demand{d.Dim, d.Amount - freed})
-		}
+		rest = append(rest, Demand{d.Dim, d.Amount - freed})
 	}
 	return rest, true
 }
 
-// Alone bounds the devices of one pod that frees all that is missing on a node. No such pod with just those devices has started
-// later than the start that it returns.
-func (h *Holdings) Alone(node int, missing []Demand) (devices, start int64) {
-	return h.lightestOf(h.shapes.byNode[node], func(s *Shape) bool {
-		return !slices.ContainsFunc(missing, func(m Demand) bool { return s.Requests[m.Dim] < m.Amount })
+// A Weight bounds a single victim. It holds at least these devices, and with just as many it has started no later.
+type Weight struct{ Devices, Start int64 }
+
+// Heaviest is the bound where there is no such victim.
+var Heaviest = Weight{math.MaxInt32, never}
+
+// admits reports whether a pod of some shape may be as light as this, and then as young.
+func (w Weight) admits(s *Shape) bool {
+	return int64(s.Devices) < w.Devices || int64(s.Devices) == w.Devices && s.Start >= w.Start
+}
+
+// A Room returns what a node has for the preemptor of one dimension.
+type Room func(node, dim int) int64
+
+// Alone bounds the pod that makes a node meet some demands. It returns Heaviest unless that is within a limit.
+func (h *DeviceBounds) Alone(node int, demands []Demand, room Room, limit Weight) Weight {
+	return h.lightestOf(h.shapes.byNode[node], limit, func(s *Shape) bool {
+		return !slices.ContainsFunc(demands, func(d Demand) bool { return room(node, d.Dim) < d.Amount-s.Requests[d.Dim] })
 	})
 }
 
-func (h *Holdings) lightestOf(shapes []Shape, suffices func(*Shape) bool) (devices, start int64) {
-	devices, start = math.MaxInt32, never
-	for i := 0; i < len(shapes) && int64(shapes[i].Devices) <= devices; i++ {
-		if s := &shapes[i]; int64(s.Priority) <= h.top && suffices(s) {
-			devices, start = int64(s.Devices), max(start, s.Start)
+func (h *DeviceBounds) lightestOf(shapes []Shape, limit Weight, suffices func(*Shape) bool) Weight {
+	lightest := Heaviest
+	for i := 0; i < len(shapes) && int64(shapes[i].Devices) <= limit.Devices; i++ {
+		if s := &shapes[i]; limit.admits(s) && h.victims.have(s) && suffices(s) {
+			lightest = Weight{int64(s.Devices), s.Start}
+			limit = lightest
 		}
 	}
-	return devices, start
+	return lightest
 }
 
-// lanesFor returns the nodes of a block that have a pod of the shape, and may meet some demands once that is gone.
-func (s *Shape) lanesFor(demands []Demand, room func(dim int) *lanes) uint64 {
-	mask := s.lanes
+// Likeliest returns the one of some nodes whose single victim has the best bound within a limit, or -1. Mostly it is the best, and
+// rules out all others.
+func (h *DeviceBounds) Likeliest(among NodeSet, limit Weight, demands []Demand, room Room, narrow Narrowing) (likeliest int) {
+	likeliest = none
+	for block, mask := range among {
+		for mask = h.within(block, mask, limit, narrow); mask != 0; {
+			node := block*blockSize + bits.TrailingZeros64(mask)
+			mask &= mask - 1
+			if w := h.Alone(node, demands, room, limit); w != Heaviest && w != limit {
+				likeliest, limit = node, w
+				mask = h.within(block, mask, limit, narrow)
+			}
+		}
+	}
+	return likeliest
+}
+
+// A Narrowing returns those nodes of a block on which a pod of some shape may be enough. Nil keeps all.
+type Narrowing func(block int, s *Shape, mask uint64) uint64
+
+// within returns those nodes of a block that have a victim within a limit.
+func (h *DeviceBounds) within(block int, among uint64, limit Weight, narrow Narrowing) (found uint64) {
+	shapes := h.shapes.byBlock[block]
+	for i := 0; i < len(shapes) && int64(shapes[i].Devices) <= limit.Devices; i++ {
+		s := &shapes[i]
+		mask := s.lanes & among &^ found
+		if mask == 0 || !limit.admits(s) || !h.victims.have(s) {
+			continue
+		}
+		if int64(s.Devices) == limit.Devices && limit.Start > never {
+			mask = atLeastIn(mask, s.starts, limit.Start)
+		}
+		if narrow != nil {
+			mask = narrow(block, s, mask)
+		}
+		found |= mask
+	}
+	return found
+}
+
+// enoughWithout returns those nodes of a block that may meet some demands once a pod of the shape is gone.
+func (s *Shape) enoughWithout(mask uint64, demands []Demand, room *plane, field func(dim int) int, block int) uint64 {
 	for _, d := range demands {
-		if mask != 0 {
-			mask = atLeastIn(mask, room(d.Dim), d.Amount-s.Requests[d.Dim])
+		if have, needed := &room.dims[field(d.Dim)], d.Amount-s.Requests[d.Dim]; mask != 0 && have.trough[block] < needed {
+			mask = atLeastIn(mask, &have.cells[block], needed)
 		}
 	}
 	return mask
 }
 
-// OpenAfterOne returns the nodes that may meet some demands once one pod is gone. That pod holds fewer devices than these, or as
-// many and has started no earlier than the start.
-func (t *Table) OpenAfterOne(h *Holdings, demands []Demand, devices, start int64) NodeSet {
-	open := make(NodeSet, t.blocks())
-	for block, shapes := range h.shapes.byBlock {
-		free := func(dim int) *lanes { return &t.free.dims[dim].cells[block] }
-		for i := 0; i < len(shapes) && int64(shapes[i].Devices) <= devices; i++ {
-			if s := &shapes[i]; int64(s.Priority) <= h.top && (int64(s.Devices) < devices || s.Start >= start) {
-				open[block] |= s.lanesFor(demands, free)
+// ByRoom narrows the nodes by what they have free for a query. It assumes enough on those that will get more.
+func (t *Table) ByRoom(q *Query, gettingMore NodeSet) Narrowing {
+	return func(block int, s *Shape, mask uint64) uint64 {
+		kept := mask & gettingMore.block(block)
+		mask = s.enoughWithout(mask&^kept, q.Demands, &t.free, func(dim int) int { return dim }, block)
+		for m := mask; m != 0; m &= m - 1 {
+			lane := bits.TrailingZeros64(m)
+			node := block*blockSize + lane
+			if t.held.weakest[node] == 0 || !t.allHold(q, node) {
+				continue
+			}
+			for _, d := range q.Demands {
+				if t.free.dims[d.Dim].cells[block][lane]-t.held.sums[d.Dim][node] < d.Amount-s.Requests[d.Dim] {
+					mask &^= 1 << lane
+					break
+				}
 			}
 		}
+		return kept | mask
+	}
+}
+
+// OpenAfterOne returns the nodes on which one victim within a limit may be enough.
+func (h *DeviceBounds) OpenAfterOne(limit Weight, narrow Narrowing) NodeSet {
+	open := make(NodeSet, len(h.shapes.byBlock))
+	for block := range open {
+		open[block] = h.within(block, math.MaxUint64, limit, narrow)
 	}
 	return open
 }

@@ -2,7 +2,7 @@ package columnar
 
 import "example.com/preemption/internal/score"
 
-// With [Query.Holdings], the devices of the victims are compared before their start. Nearly all bounds of the search rule nodes out
+// With [Query.DeviceBounds], the devices of the victims are compared before their start. Nearly all bounds of the search rule nodes out
 // by their starts, so they hold only once no victims are lighter than the best. The search therefore has three parts:
 //
 //  1. It searches as usual, as if no victims were lighter. That settles all criteria before the devices.
@@ -23,7 +23,9 @@ func (x *search) searchByDevices() {
 	x.searchLighter()
 	if after := butStart(); after.Compare(&before) != 0 {
 		x.reopen()
-		x.closeHeavier(x.bestScore.Devices, x.bestScore.Start)
+		if x.needsOneVictim() {
+			x.closeUnlessOpenAfterOne(Weight{x.bestScore.Devices, x.bestScore.Start})
+		}
 		x.searchAll()
 	}
 }
@@ -32,31 +34,51 @@ func (x *search) searchByDevices() {
 func (x *search) searchLighter() {
 	x.seeksLighter = true
 	defer func() { x.seeksLighter = false }()
+	evaluate := func(node int) {
+		if node != none && x.possible(node) {
+			x.evaluate(node, 0, nil)
+		}
+	}
 	for devices := int64(-1); x.bestScore.Devices != devices && x.bestScore.Devices > 0; {
 		devices = x.bestScore.Devices
-		rest, possible := x.Holdings.Rest(x.Demands, x.bestScore.Pods, devices-1)
+		if x.needsOneVictim() {
+			evaluate(x.DeviceBounds.Likeliest(x.stillOpen(), Weight{devices - 1, never}, x.Demands, x.roomOn, x.ByRoom(x.Query, nil)))
+			if x.bestScore.Devices != devices {
+				continue
+			}
+			x.closeUnlessOpenAfterOne(Weight{devices - 1, never})
+		}
+		rest, possible := x.DeviceBounds.Rest(x.Demands, x.bestScore.Pods, devices-1)
 		if !possible {
 			return
 		}
-		x.closeHeavier(devices-1, never)
 		room := *x.Query
 		room.Demands, room.Refused = rest, x.closed
 		x.Fits(&room, new(Scratch), func(node int) bool {
-			if x.possible(node) {
-				x.evaluate(node, 0, nil)
-			}
+			evaluate(node)
 			return x.bestScore.Devices == devices
 		})
 	}
 }
 
-// closeHeavier closes the nodes where a single victim would hold more devices, or as many and have started earlier.
-func (x *search) closeHeavier(devices, start int64) {
-	if x.bestScore.Pods == 1 && x.bestScore.Top <= x.Holdings.top {
-		for block, open := range x.OpenAfterOne(x.Holdings, x.Demands, devices, start) {
-			x.closed[block] |= ^open
-		}
+func (x *search) needsOneVictim() bool {
+	return x.bestScore.Pods == 1 && x.bestScore.Top <= x.DeviceBounds.victims.Top
+}
+
+func (x *search) stillOpen() NodeSet {
+	open := AllNodes(len(x.rows))
+	open.Subtract(x.closed)
+	return open
+}
+
+func (x *search) closeUnlessOpenAfterOne(limit Weight) {
+	for block, open := range x.DeviceBounds.OpenAfterOne(limit, x.ByRoom(x.Query, nil)) {
+		x.closed[block] |= ^open
 	}
+}
+
+func (x *search) roomOn(node, dim int) int64 {
+	return x.free.at(node, dim) - x.HeldAgainst(x.Query, node, dim)
 }
 
 // mostDevices returns how many devices victims may hold to win, if they are equal to the best in all criteria before that.
@@ -69,8 +91,8 @@ func (x *search) mostDevices() int64 {
 
 // devicesOf returns zero unless the devices count.
 func (x *search) devicesOf(ref int32) int64 {
-	if x.Holdings == nil {
+	if x.DeviceBounds == nil {
 		return 0
 	}
-	return x.Holdings.Of(ref)
+	return x.DeviceBounds.Of(ref)
 }

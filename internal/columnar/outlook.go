@@ -12,10 +12,10 @@ import (
 //
 // A larger number is always the more hopeful one. So the peaks of a block describe a node that is as good as each of its own.
 type Outlook struct {
-	terms    Terms
-	fields   plane
-	stale    NodeSet
-	holdings *Holdings // nil, except in the copy that Weighed returns
+	terms   Terms
+	fields  plane
+	stale   NodeSet
+	devices *DeviceBounds // nil, except in the copy that Weighed returns
 }
 
 // Terms say what an [Outlook] counts.
@@ -88,8 +88,8 @@ func (t *Table) newOutlook(terms Terms, departing Departing) *Outlook {
 }
 
 // Weighed returns a copy whose bounds have the devices too. One goroutine uses it.
-func (o *Outlook) Weighed(h *Holdings) *Outlook {
-	return &Outlook{terms: o.terms, fields: o.fields, holdings: h}
+func (o *Outlook) Weighed(h *DeviceBounds) *Outlook {
+	return &Outlook{terms: o.terms, fields: o.fields, devices: h}
 }
 
 // Reconsider has the outlooks read a node again.

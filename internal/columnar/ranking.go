@@ -181,7 +181,7 @@ func (o outlookAt) least(demands []Demand) (cover.Cost, bool) {
 	if more := (victims + 1) * lightest; more < least.Sum {
 		least = cover.Cost{Sum: more, Count: victims + 1, Start: score.Never}
 	}
-	if o.holdings != nil {
+	if o.devices != nil {
 		o.weigh(&least, demands)
 	}
 	return least, true
@@ -189,23 +189,20 @@ func (o outlookAt) least(demands []Demand) (cover.Cost, bool) {
 
 // weigh adds the devices to a bound, for victims that are just as many.
 func (o outlookAt) weigh(least *cover.Cost, demands []Demand) {
-	var buffer [MaxDimensions]Demand
-	missing := buffer[:0]
-	for _, d := range demands {
-		missing = append(missing, Demand{d.Dim, d.Amount - o.get(amountsOf(d.Dim)+roomAfter)})
-	}
-	start := int64(score.Never)
-	switch h := o.holdings; {
+	h, alone := o.devices, Heaviest
+	switch {
 	case least.Count > 1:
-		least.Devices = h.Least(least.Count, missing)
+		least.Devices = h.Least(least.Count, demands, func(dim int) int64 { return o.get(amountsOf(dim) + roomAfter) })
+		return
 	case o.lane == peaks:
-		room := func(dim int) *lanes { return &o.fields.dims[amountsOf(dim)+roomAfter].cells[o.block] }
-		least.Devices, start = h.lightestOf(h.shapes.byBlock[o.block], func(s *Shape) bool { return s.lanesFor(demands, room) != 0 })
+		alone = h.lightestOf(h.shapes.byBlock[o.block], Heaviest, func(s *Shape) bool {
+			return s.enoughWithout(s.lanes, demands, &o.fields, func(dim int) int { return amountsOf(dim) + roomAfter }, o.block) != 0
+		})
 	default:
-		least.Devices, start = h.Alone(o.block*blockSize+o.lane, missing)
+		alone = h.Alone(o.block*blockSize+o.lane, demands, func(_, dim int) int64 { return o.get(amountsOf(dim) + roomAfter) }, Heaviest)
 	}
-	if least.Start != score.Never { // a victim below the top has no start that counts
-		least.Start = min(least.Start, start)
+	if least.Devices = alone.Devices; least.Start != score.Never { // a victim below the top has no start that counts
+		least.Start = min(least.Start, alone.Start)
 	}
 }
 

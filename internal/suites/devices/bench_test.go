@@ -13,11 +13,12 @@ import (
 
 // A fleet says what runs on 5,000 nodes whose eight GPUs are all taken.
 type fleet struct {
-	name     string
-	gpus     func(*rand.Rand) int64 // of the next job
-	replicas int                    // without a GPU, on each node
-	services int                    // to which those belong
-	groups   bool                   // each job has one
+	name               string
+	gpus               func(*rand.Rand) int64 // of the next job
+	replicas           int                    // without a GPU, on each node
+	services           int                    // to which those belong
+	groups             bool                   // each job has one
+	hasUniqueNotebooks bool
 }
 
 func mixed(r *rand.Rand) int64 { return 1 << r.IntN(4) }
@@ -27,6 +28,7 @@ var fleets = []fleet{
 	{name: "whole-nodes", gpus: func(*rand.Rand) int64 { return 8 }, replicas: 4, services: 200},
 	{name: "few-notebooks", gpus: func(r *rand.Rand) int64 { return 8 - 7*(r.Int64N(2000)/1999) }, replicas: 4, services: 200},
 	{name: "last-replicas", gpus: mixed, replicas: 4, services: 1 << 30},
+	{name: "unique-notebooks", gpus: mixed, replicas: 4, services: 200, hasUniqueNotebooks: true},
 	{name: "groups", gpus: mixed, replicas: 4, services: 200, groups: true},
 	{name: "dense", gpus: mixed, replicas: 40, services: 2000},
 }
@@ -41,7 +43,8 @@ func (f fleet) build(hasTeams bool) *site {
 		s.node(name, has(64+int64(f.replicas), 8))
 		for left := int64(8); left > 0; {
 			gpus := min(f.gpus(r), left)
-			if p := s.job(fmt.Sprint("job", len(s.Pods)), name, has(8*gpus, gpus)); f.groups {
+			p := s.job(fmt.Sprint("job", len(s.Pods)), name, has(8*gpus, gpus))
+			if p.Unique = f.hasUniqueNotebooks && gpus == 1; f.groups {
 				s.group(p.Name, p)
 			}
 			left -= gpus

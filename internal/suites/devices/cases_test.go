@@ -139,6 +139,13 @@ func TestVictimsWithFewerDevicesGoFirst(t *testing.T) {
 			s.job("three", "a", has(1, 3))
 			return has(1, 1), "two"
 		},
+		"all memory of a node's only GPU is one GPU": func(s *site) (resources, string) {
+			s.node("a", with(has(64, 1), "gpu-memory", 81920))
+			s.node("b", has(64, 7))
+			s.job("notebook", "a", with(has(1, 1), "gpu-memory", 81920))
+			s.job("train", "b", has(1, 7))
+			return has(1, 1), "notebook"
+		},
 		"a notebook goes although a last replica is lighter still": func(s *site) (resources, string) {
 			for _, name := range []string{"a", "b", "c"} {
 				s.node(name, has(8, 8))
@@ -293,7 +300,7 @@ func TestBurstTakesTheNotebooks(t *testing.T) {
 		for i := range 8 {
 			s.job(fmt.Sprint("notebook", i), fmt.Sprint("a", i/perNode), has(1, 1)).GracePeriod = 30 * time.Second
 		}
-		s.job("train", "b", has(8, 8))
+		s.job("train", "b", has(8, 8)).GracePeriod = 30 * time.Second
 		for i := range 3 {
 			s.Pods = append(s.Pods, s.pending(fmt.Sprint("urgent", i), has(1, 1)))
 		}
@@ -304,6 +311,30 @@ func TestBurstTakesTheNotebooks(t *testing.T) {
 		}
 		if got := apps(stopped); got != "notebook5 notebook6 notebook7" {
 			t.Errorf("queue %q: the burst evicts %s", queue, got)
+		}
+	}
+}
+
+// The manual names this price. Without the rule, all eight pods would share the room of train.
+func TestBurstCanTakeAllNotebooksAndTheLargeJob(t *testing.T) {
+	s := &site{}
+	for i := range 7 {
+		s.node(fmt.Sprint("a", i), has(64, 1))
+		s.job("notebook"+fmt.Sprint(i), fmt.Sprint("a", i), has(1, 1))
+	}
+	s.node("b", has(64, 8))
+	s.job("train", "b", has(8, 8))
+	for i := range 8 {
+		s.Pods = append(s.Pods, s.pending(fmt.Sprint("urgent", i), has(1, 1)))
+	}
+	for want, orders := range map[int][]preemption.Order{8: nil, 1: preemption.DefaultOrders()} {
+		victims, adjust := 0, func(_ *preemption.Decision, e *preemption.Evaluator) { e.Orders = orders }
+		for d, err := range fixture.NewCluster(t, s.ClusterState).Schedule(t.Context(), noon, adjust) {
+			check(t, err)
+			victims += len(d.Stop)
+		}
+		if victims != want {
+			t.Errorf("with %d orders the burst evicts %d pods, want %d", len(orders), victims, want)
 		}
 	}
 }
@@ -343,6 +374,60 @@ func TestDevicesAreNotWorthALongWait(t *testing.T) {
 			if apps(victims) != "train" {
 				t.Errorf("queue %q: %s evicts %v", queue, route, victims)
 			}
+		}
+	}
+}
+
+// The lightest job leaves enough only together with an earlier victim. That is too slow, or its room is promised to a lower pod.
+func TestDevicesAreNotWorthANomineesRoomOrASlowerStart(t *testing.T) {
+	for trouble, want := range map[string]string{"none": "two", "a nominee": "three", "a slow victim": "three"} {
+		s := &site{queue: "team", Queues: []*preemption.Queue{{Name: "team"}}, Now: noon}
+		s.node("a", has(64, 3))
+		s.node("b", has(64, 3))
+		s.node("c", has(64, 4))
+		earlier := s.job("earlier", "a", has(1, 1))
+		s.job("two", "a", has(1, 2))
+		s.job("three", "b", has(1, 3))
+		s.job("four", "c", has(1, 4))
+		for _, p := range s.Pods {
+			p.GracePeriod = 30 * time.Second
+		}
+		if trouble == "a slow victim" {
+			earlier.GracePeriod = 4 * time.Minute
+		}
+		earlier.Termination, earlier.TerminatesAt = preemption.TerminatingByPreemption, noon.Add(earlier.GracePeriod)
+		if trouble == "a nominee" {
+			nominee := s.pending("nominee", has(1, 1))
+			nominee.Priority, nominee.NominatedNode, s.Pods = 50, "a", append(s.Pods, nominee)
+		}
+		for route, victims := range victimsByRoute(t, fixture.NewCluster(t, s.ClusterState), preemption.Evaluator{}, s.pending("urgent", has(1, 3))) {
+			if apps(victims) != want {
+				t.Errorf("with %s, %s evicts %v, want %s", trouble, route, victims, want)
+			}
+		}
+	}
+}
+
+// A service's last replica becomes a spare one when another starts elsewhere, and the last again when that is gone.
+func TestReplicaIsSparedOnlyWhileItIsTheLast(t *testing.T) {
+	s := &site{}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		s.node(name, has(8, 8))
+	}
+	s.replicas(1, "checkout", "a", has(8, 0))
+	s.replicas(1, "model", "b", has(8, 1))
+	s.job("train", "c", has(8, 8))
+	s.fill("d", has(7, 0))
+	c, second := fixture.NewCluster(t, s.ClusterState), s.pod("Service", "model", "d", has(1, 0))
+	for i, want := range []string{"train", "model", "train"} {
+		if i == 1 {
+			check(t, c.AddPod(second))
+		} else if i == 2 {
+			check(t, c.RemovePod("", second.Name))
+		}
+		r, err := new(preemption.Evaluator).Preempt(t.Context(), c, s.pending("urgent", has(8, 0)))
+		if check(t, err); apps(r.Delete) != want {
+			t.Errorf("decision %d evicts %v, want %s", i, r.Delete, want)
 		}
 	}
 }

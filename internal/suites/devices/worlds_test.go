@@ -93,11 +93,11 @@ func (w *world) evaluator() (e preemption.Evaluator) {
 func (w *world) held(pods []*preemption.Pod) (sum int64) {
 	for _, p := range pods {
 		n := w.Nodes[slices.IndexFunc(w.Nodes, func(n *preemption.Node) bool { return n.Name == p.NodeName })]
-		gpus := 8 * p.Requests["gpu"]
-		if n.Allocatable["gpu"] > 16 {
-			gpus = 64 * p.Requests["gpu"] / n.Allocatable["gpu"]
+		if gpus, all := p.Requests["gpu"], n.Allocatable["gpu"]; gpus > 0 && all <= 16 {
+			sum += 8 * gpus
+		} else {
+			sum += max(64*gpus/max(all, 1), 64*p.Requests["rdma"]/100)
 		}
-		sum += max(gpus, 64*p.Requests["rdma"]/100)
 	}
 	return sum
 }

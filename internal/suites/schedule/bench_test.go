@@ -252,7 +252,6 @@ var cycleRows = []struct {
 	{"preempt in gangs", burst(inGangsOfEight(preemption.PodGroup{}))},
 	{"preempt GPU jobs", gpuBurst(asItIs, asItIs)},
 	{"preempt GPU jobs among teams", gpuBurst(inGPUTeam("borrower"), inGPUTeam("lender"))},
-	{"preempt GPU jobs in gangs", gpuBurst(asItIs, inGangsOfEight(preemption.PodGroup{}))},
 
 	// Each of these decisions still takes a millisecond or more.
 	{"slow/wait in teams of several priorities", rolloutInTeams(ofSevenPriorities)},
@@ -263,6 +262,7 @@ var cycleRows = []struct {
 		}
 	}},
 	{"slow/wait as one service with a spread", rollout(oneService, overZones)},
+	{"slow/preempt GPU jobs in gangs", gpuBurst(asItIs, inGangsOfEight(preemption.PodGroup{}))},
 	{"slow/preempt jobs", func(f *fleet) { f.batch(32, 0, placed, inGangsOfEight(preemption.PodGroup{})); f.batch(2, 5) }},
 	{"slow/a tenth preempt larger jobs in gangs", func(f *fleet) {
 		f.batch(32, 0, placed, inGangsOf(16, preemption.PodGroup{}))
