@@ -27,7 +27,7 @@ func (x *shapeIndex) mark(node int) {
 // deviceBoundsFor returns the bounds for a search among victims that have no higher priority than these, and no more devices. They
 // are valid until the next update.
 func (c *Cluster) deviceBoundsFor(victims []*Victim, kinds columnar.PodKind) *columnar.DeviceBounds {
-	top := highestPriority(podsIn(victims))
+	top := scoreOf(victims).Highest
 	if c.engine.table.HasOddUnits() { // a pod's own priority then says nothing
 		top = math.MaxInt64
 	}

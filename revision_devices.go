@@ -14,14 +14,6 @@ import (
 // The rule is a step of revision.go, and no criterion of the first search. Otherwise it would draw evictions to the pods without
 // devices, and those are often last replicas and the agents of nodes. As a step it can only exchange victims for ones that do no more harm.
 
-// A weighing makes a pass search for victims that cost as much as those which stand, and compare their devices before their starts.
-type weighing struct {
-	*columnar.DeviceBounds
-	standing *Candidate
-	// start is what victims with as many devices have to beat: score.Never if only lighter ones are of use.
-	start int64
-}
-
 var ordersByDevices = []Order{FewestViolations, LowestHighestPriority, LowestPrioritySum, FewestPods, fewestDevices, LatestStart}
 
 // evictFewerDevices searches for lighter victims. If the lightest do more harm, it searches again without the pods that do.
