@@ -16,9 +16,16 @@ import (
 
 var ordersByDevices = []Order{FewestViolations, LowestHighestPriority, LowestPrioritySum, FewestPods, fewestDevices, LatestStart}
 
+// weighsDevices leaves victims with a cost to the caller, who has weighed them.
+func (d *deliberation) weighsDevices() bool {
+	return d.takes(sparesDevices) && !slices.ContainsFunc(d.standing.Pods(), hasCost)
+}
+
+func hasCost(p *Pod) bool { return p.Cost > 0 }
+
 // evictFewerDevices searches for lighter victims. If the lightest do more harm, it searches again without the pods that do.
 func (d *deliberation) evictFewerDevices() *revision {
-	if !d.takes(sparesDevices) || runningDevices(&d.standing.Candidate) == 0 {
+	if !d.weighsDevices() || runningDevices(&d.standing.Candidate) == 0 {
 		return nil
 	}
 	// The first pass may evict more kinds of pods, but it would return to the first victims if those are cheaper.
@@ -131,7 +138,7 @@ func (d *deliberation) isLighterAndHarmless(k *Candidate) bool {
 	}
 	pinned := func(k *Candidate) int64 { return countPinned(l.newlyLost(k.Victims)...) }
 	return l.losesNoMore(k, was) && pinned(k) <= pinned(was) && l.countDepleted(k, depletesDamaged) <= l.countDepleted(was, depletesDamaged) &&
-		!slices.ContainsFunc(k.Pods(), d.delaysStart())
+		!slices.ContainsFunc(k.Pods(), d.delaysStart()) && !slices.ContainsFunc(k.Pods(), hasCost)
 }
 
 // delaysStart returns a test for the terminating pods that are not worth a few devices. A deleted pod may hang, and so may an earlier
@@ -156,11 +163,11 @@ func (d *deliberation) amongHarmless(p pass) pass {
 	}
 	harms := func(x *Pod) bool {
 		if !l.runs(x) {
-			return delaysStart(x)
+			return delaysStart(x) || hasCost(x)
 		}
 		_, harm := l.depletionByPod(x, 1)
 		isDriver := !isReplica(x) && l.runningIn(ownedBy(x)).pods > 0
-		return (harm == depletesDamaged || isDriver) && !kept.except[c.pods.numberOf(x)]
+		return (harm == depletesDamaged || isDriver || hasCost(x)) && !kept.except[c.pods.numberOf(x)]
 	}
 	priority := d.members()[0].Priority
 	isLower := func(nominee *Pod) bool { return nominee.Priority < priority }

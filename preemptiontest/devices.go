@@ -17,8 +17,7 @@ type deviceRule struct {
 }
 
 func deviceRuleOf(g groupRules, e *preemption.Evaluator) deviceRule {
-	hasCost := func(p *preemption.Pod) bool { return p.NodeName != "" && p.Cost > 0 }
-	if !g.own || len(e.Orders) > 0 || e.Compare != nil || slices.ContainsFunc(g.state.Pods, hasCost) {
+	if !g.own || len(e.Orders) > 0 || e.Compare != nil {
 		return deviceRule{}
 	}
 	r := deviceRule{g.state, make(map[string]*preemption.Node)}
@@ -59,6 +58,9 @@ func (r deviceRule) prefers(rivals, chosen []*preemption.Pod, rivalsStartedLater
 		return false
 	}
 	if slices.ContainsFunc(r.state.Pods, func(p *preemption.Pod) bool { return p.NodeName == "" && p.NominatedNode != "" }) {
+		return false
+	}
+	if slices.ContainsFunc(slices.Concat(rivals, chosen), func(p *preemption.Pod) bool { return p.Cost > 0 }) {
 		return false
 	}
 	isSpecial := func(p *preemption.Pod) bool { return p.Unique || p.Pinned() }

@@ -250,10 +250,19 @@ func TestCallersOverruleTheDevices(t *testing.T) {
 	playEverywhere(t, preemption.Evaluator{Orders: preemption.DefaultOrders()}, map[string]scene{"Orders": both})
 	playEverywhere(t, preemption.Evaluator{Orders: slices.Insert(preemption.DefaultOrders(), 2, preemption.LowestCost)}, map[string]scene{"costs of zero": both})
 	playEverywhere(t, preemption.Evaluator{Compare: preemption.CompareImportance}, map[string]scene{"Compare": both})
-	playEverywhere(t, preemption.Evaluator{}, map[string]scene{"Cost": func(s *site) (resources, string) {
-		notebookOrTraining(s).Cost = 1
-		return has(1, 1), "train"
-	}})
+	playEverywhere(t, preemption.Evaluator{}, map[string]scene{
+		"Cost": func(s *site) (resources, string) {
+			notebookOrTraining(s).Cost = 1
+			return has(1, 1), "train"
+		},
+		"but not the Cost of another pod": func(s *site) (resources, string) {
+			s.node("c", has(64, 1))
+			notebookOrTraining(s)
+			s.job("costly", "c", has(1, 1)).Cost = 1
+			s.Pods[1].Start = noon
+			return has(1, 1), "notebook"
+		},
+	})
 
 	s := &site{AsKubeScheduler: true}
 	notebookOrTraining(s)

@@ -17,7 +17,7 @@ import (
 
 func TestSeed(t *testing.T) { seed.Check(t) }
 
-// A world is a full cluster of GPU nodes. The other suites' worlds mostly give their pods a Cost, which turns the rule off.
+// A world is a full cluster of GPU nodes. The other suites' worlds mostly give their pods a Cost, which keeps the rule from them.
 type world struct {
 	site
 	*rand.Rand
@@ -57,6 +57,9 @@ func newWorld(number, nodes, pods int, isPlain bool) *world {
 			}
 			if !isPlain && w.IntN(12) == 0 {
 				p.Termination, p.TerminatesAt = pick(w, preemption.TerminatingOther, preemption.TerminatingByPreemption), noon.Add(p.GracePeriod)
+			}
+			if !isPlain && number%7 == 0 && w.IntN(4) == 0 {
+				p.Cost = 1 + w.Int64N(3)
 			}
 			p.Unique = !isPlain && len(kinds) > 1 && w.IntN(12) == 0
 		}
