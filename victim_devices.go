@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.com/preemption/internal/best"
+	"example.com/preemption/internal/claimed"
 	"example.com/preemption/internal/quota"
 	"example.com/preemption/internal/score"
 )
@@ -25,16 +26,22 @@ const (
 // most counts, because one GPU is often requested under several names. Beside a whole device, other units are its memory or handles.
 func devicesHeld(p *Pod, n *Node) int64 {
 	var whole, shares int64
-	for name, amount := range p.Requests {
-		if amount == 0 || !quota.IsDevice(name) {
-			continue
-		}
-		if all := max(n.Allocatable[name], amount); all > mostWholeDevices {
+	count := func(amount, all int64) {
+		if all > mostWholeDevices {
 			const ofNode = devicesOfNode * oneDevice
 			shares = max(shares, ofNode-score.Share(ofNode, all-amount, all))
 		} else {
 			whole = max(whole, amount*oneDevice)
 		}
+	}
+	for name, amount := range p.Requests {
+		if amount > 0 && quota.IsDevice(name) {
+			count(amount, max(n.Allocatable[name], amount))
+		}
+	}
+	_, byClaims := claimed.Split(p.Object)
+	for _, amount := range byClaims {
+		count(amount, amount)
 	}
 	return cmp.Or(whole, shares)
 }

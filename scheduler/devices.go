@@ -15,13 +15,13 @@ import (
 	"k8s.io/client-go/tools/cache"
 	podresources "k8s.io/component-helpers/resource"
 	"k8s.io/dynamic-resource-allocation/deviceclass/extendedresourcecache"
-	"k8s.io/dynamic-resource-allocation/resourceclaim"
 	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/dynamicresources"
 	"k8s.io/kubernetes/pkg/scheduler/util/assumecache"
 
 	"example.com/preemption"
+	"example.com/preemption/scheduler/internal/dra"
 )
 
 // devices is upstream's DRA manager, with this type in the role of the API server.
@@ -121,15 +121,8 @@ func (d *devices) backs(pod *v1.Pod) bool {
 }
 
 // of returns the claims of a pod that exist.
-func (d *devices) of(pod *v1.Pod) (claims []*resourcev1.ResourceClaim) {
-	for i := range pod.Spec.ResourceClaims {
-		if name, _, err := resourceclaim.Name(pod, &pod.Spec.ResourceClaims[i]); err == nil && name != nil {
-			if claim, err := d.ResourceClaims().Get(pod.Namespace, *name); err == nil {
-				claims = append(claims, claim)
-			}
-		}
-	}
-	return claims
+func (d *devices) of(pod *v1.Pod) []*resourcev1.ResourceClaim {
+	return dra.ClaimsOf(pod, d.ResourceClaims().Get)
 }
 
 func (d *devices) reserve(pod *v1.Pod) {

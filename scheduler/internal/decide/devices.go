@@ -8,7 +8,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/dynamic-resource-allocation/cel"
-	"k8s.io/dynamic-resource-allocation/resourceclaim"
 	"k8s.io/utils/ptr"
 
 	"example.com/preemption"
@@ -77,7 +76,7 @@ func (d *Decider) classesFor(members []*preemption.Pod) map[string]*resourcev1.D
 		}
 	}
 	for i := 0; i < len(members) && manager != nil; i++ { // without DRA there is no manager
-		for _, claim := range d.claimsOf(kube.PodOf(members[i])) {
+		for _, claim := range dra.ClaimsOf(kube.PodOf(members[i]), d.state.claim) {
 			for _, request := range claim.Spec.Devices.Requests {
 				add(manager.DeviceClasses().Get(ptr.Deref(request.Exactly, resourcev1.ExactDeviceRequest{}).DeviceClassName))
 			}
@@ -89,17 +88,6 @@ func (d *Decider) classesFor(members []*preemption.Pod) map[string]*resourcev1.D
 		}
 	}
 	return classes
-}
-
-func (d *Decider) claimsOf(pod *v1.Pod) (claims []*resourcev1.ResourceClaim) {
-	for i := range pod.Spec.ResourceClaims {
-		if name, _, _ := resourceclaim.Name(pod, &pod.Spec.ResourceClaims[i]); name != nil { // after an error it is nil
-			if claim, err := d.handle.SharedDRAManager().ResourceClaims().Get(pod.Namespace, *name); err == nil {
-				claims = append(claims, claim)
-			}
-		}
-	}
-	return claims
 }
 
 // countClass counts a class's devices on each node. It counts none if one can be shared or divided, or belongs to no single node.
@@ -132,7 +120,7 @@ func countClass(ctx context.Context, class *resourcev1.DeviceClass, published []
 
 // countDevices counts the devices of a class that a pod's claims have got, or else ask for.
 func (d *Decider) countDevices(pod *v1.Pod, class string, kinds map[deviceKind]bool) (n int64) {
-	for _, claim := range d.claimsOf(pod) {
+	for _, claim := range dra.ClaimsOf(pod, d.state.claim) {
 		for _, got := range ptr.Deref(claim.Status.Allocation, resourcev1.AllocationResult{}).Devices.Results {
 			if kinds[deviceKind{got.Driver, got.Device}] && !ptr.Deref(got.AdminAccess, false) {
 				n++

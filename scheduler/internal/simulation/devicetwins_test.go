@@ -18,18 +18,12 @@ import (
 
 // The twin of a cluster has the same GPUs as an extended resource of its nodes.
 
-// Of equally many victims, the twin takes those with fewer GPUs. Claims are no requests, so that rule does not see them. The orders
-// of sparePinned turn it off.
 func TestAPodEvictsTheSameAsInTheTwin(t *testing.T) {
-	asMany := func(a, b []string) bool { return len(a) == len(b) }
-	t.Run("by default", func(t *testing.T) { wantVictimsOfTheTwin(t, "{}", "{}", asMany) })
-	t.Run("with orders", func(t *testing.T) {
-		wantVictimsOfTheTwin(t, "{sparePinned: true}", "{sparePinned: true}", slices.Equal)
-	})
-	t.Run("in shadow mode, as stock", func(t *testing.T) { wantVictimsOfTheTwin(t, "{shadow: true}", stockArgs, slices.Equal) })
+	t.Run("by default", func(t *testing.T) { wantVictimsOfTheTwin(t, "{}", "{}") })
+	t.Run("in shadow mode, as stock", func(t *testing.T) { wantVictimsOfTheTwin(t, "{shadow: true}", stockArgs) })
 }
 
-func wantVictimsOfTheTwin(t *testing.T, args, twinArgs string, agree func(a, b []string) bool) {
+func wantVictimsOfTheTwin(t *testing.T, args, twinArgs string) {
 	twin, own := profileWith(t, twinArgs), profileWith(t, args)
 	for seed := range uint64(size.Of(16, 100)) * *scale {
 		victimsWith := func(gpus gpuKind, profile config.KubeSchedulerProfile) (victims []string) {
@@ -48,7 +42,7 @@ func wantVictimsOfTheTwin(t *testing.T, args, twinArgs string, agree func(a, b [
 		}
 		want := victimsWith(ofNodes, twin)
 		for _, gpus := range []gpuKind{byClaims, ofClass} {
-			if got := victimsWith(gpus, own); !agree(got, want) {
+			if got := victimsWith(gpus, own); !slices.Equal(got, want) {
 				t.Errorf("seed %d, %s: the victims are %v, want %v", seed, gpus, got, want)
 			}
 		}
