@@ -58,41 +58,61 @@ func asPodAndGang(t *testing.T, test func(s *platform, submit func(*preemption.P
 	}
 }
 
-// The nodes with GPUs come first, so that they would win a tie.
+// wantTaskOnPlainNode lists the nodes with GPUs first, so that they would win a tie.
+func wantTaskOnPlainNode(t *testing.T, gpus, plain resources) {
+	asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+		s.addMachine("a0", gpus)
+		s.addMachine("a1", gpus)
+		s.addMachine("plain0", plain)
+		s.addMachine("plain1", plain)
+		s.wantOn("plain0", submit(asking(nil, "task", "")))
+	})
+}
+
+// By their amounts, these GPUs are worth less than what the plain nodes have.
+func TestGPUsAreKnownByTheirNames(t *testing.T) {
+	for name, x := range map[string]struct{ gpus, plain resources }{
+		"fewer GPUs than disks": {resources{"nvidia.com/gpu": 4, "rdma": 1000}, resources{"disk": 8}},
+		"slices":                {resources{"nvidia.com/mig-1g.10gb": 56}, resources{"disk": 1}},
+		"shares":                {resources{"volcano.sh/vgpu-number": 80}, resources{"ssd": 4, "hdd": 12}},
+		"in the domain":         {resources{"gpu.intel.com/i915": 1}, resources{"disk": 2}},
+		"in capitals":           {resources{"GPU": 1}, resources{"disk": 2}},
+		"their maker's NICs":    {resources{"nvidia.com/gpu": 1}, resources{"nvidia.com/hostdev": 8}},
+		"a name that misleads":  {resources{"nvidia.com/gpu": 8}, resources{"example.com/no-gpu": 1}},
+	} {
+		t.Run(name, func(t *testing.T) { wantTaskOnPlainNode(t, x.gpus, x.plain) })
+	}
+}
+
+// card is a GPU that its name does not give away.
+const card = "card"
+
 func TestANodesOwnResourceSendsNoTaskToTheGPUs(t *testing.T) {
 	for name, x := range map[string]struct{ gpus, plain resources }{
-		"a disk in bytes":                      {resources{gpu: 8}, resources{"disk": 2 << 40}},
-		"a disk in GB":                         {resources{gpu: 8}, resources{"disk": 375}},
-		"one disk":                             {resources{gpu: 8}, resources{"disk": 1}},
-		"two disks of two kinds":               {resources{gpu: 8}, resources{"ssd": 2, "hdd": 2}},
-		"a name and a disk":                    {resources{gpu: 4}, resources{"own": 1, "disk": 2}},
-		"names on all nodes":                   {resources{gpu: 8, "own": 1}, resources{"own": 1, "disk": 1}},
-		"one GPU and two disks in bytes":       {resources{gpu: 1}, resources{"ssd": 2 << 40, "hdd": 8 << 40}},
-		"one GPU and a name":                   {resources{gpu: 1}, resources{"own": 1}},
-		"one GPU and nothing":                  {resources{gpu: 1}, nil},
-		"only GPU memory":                      {resources{"gpu-memory": 81920}, nil},
-		"only GPU memory, and handles":         {resources{"gpu-memory": 81920, "eni": 9}, resources{"eni": 9}},
-		"a thousand handles on all nodes":      {resources{gpu: 8, "rdma": 1000}, resources{"rdma": 1000, "disk": 1}},
-		"more handles on the plain nodes":      {resources{gpu: 1, "eni": 4}, resources{"eni": 14, "disk": 375}},
-		"handles that are too many to be GPUs": {resources{gpu: 1, "eni": 107}, resources{"eni": 9}},
+		"a disk in bytes":                      {resources{card: 8}, resources{"disk": 2 << 40}},
+		"a disk in GB":                         {resources{card: 8}, resources{"disk": 375}},
+		"one disk":                             {resources{card: 8}, resources{"disk": 1}},
+		"two disks of two kinds":               {resources{card: 8}, resources{"ssd": 2, "hdd": 2}},
+		"a name and a disk":                    {resources{card: 4}, resources{"own": 1, "disk": 2}},
+		"names on all nodes":                   {resources{card: 8, "own": 1}, resources{"own": 1, "disk": 1}},
+		"one GPU and two disks in bytes":       {resources{card: 1}, resources{"ssd": 2 << 40, "hdd": 8 << 40}},
+		"one GPU and a name":                   {resources{card: 1}, resources{"own": 1}},
+		"one GPU and nothing":                  {resources{card: 1}, nil},
+		"only GPU memory":                      {resources{"card-memory": 81920}, nil},
+		"only GPU memory, and handles":         {resources{"card-memory": 81920, "eni": 9}, resources{"eni": 9}},
+		"a thousand handles on all nodes":      {resources{card: 8, "rdma": 1000}, resources{"rdma": 1000, "disk": 1}},
+		"more handles on the plain nodes":      {resources{card: 1, "eni": 4}, resources{"eni": 14, "disk": 375}},
+		"handles that are too many to be GPUs": {resources{card: 1, "eni": 107}, resources{"eni": 9}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
-				s.addMachine("gpu0", x.gpus)
-				s.addMachine("gpu1", x.gpus)
-				s.addMachine("plain0", x.plain)
-				s.addMachine("plain1", x.plain)
-				s.wantOn("plain0", submit(asking(nil, "task", "")))
-			})
-		})
+		t.Run(name, func(t *testing.T) { wantTaskOnPlainNode(t, x.gpus, x.plain) })
 	}
 }
 
 // One node counts its GPUs in 32 slices. The others' GPUs still outweigh a disk.
 func TestSlicesOnOneNodeHideNoGPUs(t *testing.T) {
 	asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
-		s.addMachine("gpu0", resources{gpu: 8})
-		s.addMachine("gpu1", resources{gpu: 32})
+		s.addMachine("a0", resources{card: 8})
+		s.addMachine("a1", resources{card: 32})
 		s.addMachine("plain0", resources{"disk": 1})
 		s.addMachine("plain1", resources{"disk": 1})
 		s.wantOn("plain0", submit(asking(nil, "task", "")))
@@ -102,14 +122,14 @@ func TestSlicesOnOneNodeHideNoGPUs(t *testing.T) {
 // Its GPUs look like a resource that is named after the node.
 func TestTheOnlyNodeWithGPUsIsAvoided(t *testing.T) {
 	for name, x := range map[string]struct{ gpus, plain resources }{
-		"eight beside disks": {resources{gpu: 8}, resources{"disk": 2}},
-		"eight beside names": {resources{gpu: 8}, resources{"own": 1}},
-		"one":                {resources{gpu: 1}, nil},
-		"one among names":    {resources{gpu: 1, "own": 1}, resources{"own": 1}},
+		"eight beside disks": {resources{card: 8}, resources{"disk": 2}},
+		"eight beside names": {resources{card: 8}, resources{"own": 1}},
+		"one":                {resources{card: 1}, nil},
+		"one among names":    {resources{card: 1, "own": 1}, resources{"own": 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
-				s.addMachine("gpu0", x.gpus)
+				s.addMachine("a0", x.gpus)
 				s.addMachine("plain0", x.plain)
 				s.addMachine("plain1", x.plain)
 				s.wantOn("plain0", submit(asking(nil, "task", "")))
