@@ -47,21 +47,32 @@ func TestAJobIsPackedByItsGPUsAndNotByALookAlike(t *testing.T) {
 		"two disks":                      {[]int64{8, 8}, 2, 1, 1},
 		"two GPUs and many handles":      {[]int64{2, 2}, 1000, 1, 1},
 	} {
-		for _, further := range []string{"a", "z"} { // its name has no say
-			t.Run(name+"/"+further, func(t *testing.T) {
+		for _, names := range [][2]string{{card, "a"}, {card, "z"}, {gpu, "a"}, {gpu, "a-gpu"}, {gpu, "z-gpu"}} {
+			main, further := names[0], names[1]
+			t.Run(name+"/"+main+" and "+further, func(t *testing.T) {
 				asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
 					for i, gpus := range x.gpus {
 						node := fmt.Sprint("n", i)
-						if s.addMachine(node, resources{gpu: gpus, further: x.has}); i >= 2 {
-							s.add(withCores(64, asking(resources{gpu: gpus}, "on-"+node, node)))
+						if s.addMachine(node, resources{main: gpus, further: x.has}); i >= 2 {
+							s.add(withCores(64, asking(resources{main: gpus}, "on-"+node, node)))
 						}
 					}
-					s.add(asking(resources{further: x.has / 2}, "copy", "n0"), asking(resources{gpu: x.gpus[1] / 2}, "old", "n1"))
-					s.wantOn("n1", submit(asking(resources{gpu: x.wantsGPUs, further: x.uses}, "train", "")))
+					s.add(asking(resources{further: x.has / 2}, "copy", "n0"), asking(resources{main: x.gpus[1] / 2}, "old", "n1"))
+					s.wantOn("n1", submit(asking(resources{main: x.wantsGPUs, further: x.uses}, "train", "")))
 				})
 			})
 		}
 	}
+}
+
+func TestAJobWithMoreAdaptersThanGPUsIsPackedByItsGPUs(t *testing.T) {
+	asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+		for _, node := range []string{"n0", "n1"} {
+			s.addMachine(node, resources{gpu: 8, "efa": 16})
+		}
+		s.add(asking(resources{"efa": 8}, "copy", "n0"), asking(resources{gpu: 4}, "old", "n1"))
+		s.wantOn("n1", submit(asking(resources{gpu: 2, "efa": 4}, "train", "")))
+	})
 }
 
 func TestAJobIsPackedByGPUMemoryIfItRequestsNoWholeGPU(t *testing.T) {
