@@ -77,6 +77,11 @@ func TestGPUsAreKnownByTheirNames(t *testing.T) {
 		"shares":                {resources{"volcano.sh/vgpu-number": 80}, resources{"ssd": 4, "hdd": 12}},
 		"in the domain":         {resources{"gpu.intel.com/i915": 1}, resources{"disk": 2}},
 		"in capitals":           {resources{"GPU": 1}, resources{"disk": 2}},
+		"TPUs":                  {resources{"google.com/tpu": 4, "rdma": 1000}, resources{"disk": 8}},
+		"Neuron cores":          {resources{"aws.amazon.com/neuroncore": 32}, resources{"disk": 2}},
+		"Gaudi":                 {resources{"habana.ai/gaudi": 8}, resources{"disk": 12}},
+		"Ascend":                {resources{"huawei.com/Ascend910": 8}, resources{"disk": 12}},
+		"a word with tpu in it": {resources{card: 8}, resources{"example.com/throughput": 1, "example.com/output": 1}},
 		"their maker's NICs":    {resources{"nvidia.com/gpu": 1}, resources{"nvidia.com/hostdev": 8}},
 		"a name that misleads":  {resources{"nvidia.com/gpu": 8}, resources{"example.com/no-gpu": 1}},
 	} {
