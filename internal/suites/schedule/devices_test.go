@@ -82,10 +82,34 @@ func TestGPUsAreKnownByTheirNames(t *testing.T) {
 		"Gaudi":                 {resources{"habana.ai/gaudi": 8}, resources{"disk": 12}},
 		"Ascend":                {resources{"huawei.com/Ascend910": 8}, resources{"disk": 12}},
 		"a word with tpu in it": {resources{card: 8}, resources{"example.com/throughput": 1, "example.com/output": 1}},
-		"their maker's NICs":    {resources{"nvidia.com/gpu": 1}, resources{"nvidia.com/hostdev": 8}},
+		"their maker's NICs":    {resources{"nvidia.com/gpu": 1, "nvidia.com/hostdev": 8}, resources{"nvidia.com/hostdev": 8}},
+		"renamed":               {resources{"nvidia.com/a100": 4}, resources{"disk": 8}},
+		"TPUs in the domain":    {resources{"cloud-tpus.google.com/v3": 4}, resources{"disk": 8}},
 		"a name that misleads":  {resources{"nvidia.com/gpu": 8}, resources{"example.com/no-gpu": 1}},
 	} {
 		t.Run(name, func(t *testing.T) { wantTaskOnPlainNode(t, x.gpus, x.plain) })
+	}
+}
+
+// Each node has GPUs. The number of their names does not count, so the large nodes stay free.
+func TestATaskTakesTheNodeWithSmallerGPUs(t *testing.T) {
+	eight := resources{"nvidia.com/gpu": 8, "rdma": 1000, "nvme": 4}
+	for name, x := range map[string]struct{ large, small, task resources }{
+		"two names":         {eight, resources{"aws.amazon.com/neuron": 1, "aws.amazon.com/neuroncore": 2}, nil},
+		"two sizes":         {eight, resources{"nvidia.com/mig-1g.6gb": 2, "nvidia.com/mig-2g.12gb": 1}, nil},
+		"a task of one GPU": {eight, resources{"nvidia.com/gpu": 2, "nvidia.com/mig-3g.20gb": 2}, resources{"nvidia.com/gpu": 1}},
+		"renamed":           {resources{"nvidia.com/a100": 8}, resources{"nvidia.com/gpu": 1}, nil},
+		"an integrated GPU": {resources{"huawei.com/npu": 8}, resources{"gpu.intel.com/i915": 1}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			asPodAndGang(t, func(s *platform, submit func(*preemption.Pod) *preemption.Pod) {
+				for _, i := range []string{"0", "1"} {
+					s.addMachine("large"+i, x.large)
+					s.addMachine("small"+i, x.small)
+				}
+				s.wantOn("small0", submit(asking(x.task, "task", "")))
+			})
+		})
 	}
 }
 
