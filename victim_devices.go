@@ -27,6 +27,9 @@ const (
 func devicesHeld(p *Pod, n *Node) int64 {
 	var whole, shares int64
 	count := func(amount, all int64) {
+		if all == claimed.Unlimited || all < amount {
+			all = amount
+		}
 		if all > mostWholeDevices {
 			const ofNode = devicesOfNode * oneDevice
 			shares = max(shares, ofNode-score.Share(ofNode, all-amount, all))
@@ -36,12 +39,12 @@ func devicesHeld(p *Pod, n *Node) int64 {
 	}
 	for name, amount := range p.Requests {
 		if amount > 0 && quota.IsDevice(name) {
-			count(amount, max(n.Allocatable[name], amount))
+			count(amount, n.Allocatable[name])
 		}
 	}
 	_, byClaims := claimed.Split(p.Object)
-	for _, amount := range byClaims {
-		count(amount, amount)
+	for _, d := range byClaims {
+		count(d.Held, d.OfNode)
 	}
 	return cmp.Or(whole, shares)
 }

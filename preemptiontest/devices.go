@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/claimed"
 )
 
 // A deviceRule says that among equally many victims of equal priorities, those that hold fewer devices go first. The zero value
@@ -37,6 +38,9 @@ func (r deviceRule) held(pods []*preemption.Pod) (eighths int64) {
 		var whole, shares int64
 		for name, amount := range p.Requests {
 			all := max(r.nodes[p.NodeName].Allocatable[name], amount)
+			if all == claimed.Unlimited {
+				all = amount
+			}
 			switch share := big.NewInt(amount); {
 			case !isDevice(name):
 			case all <= 16:

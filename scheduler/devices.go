@@ -3,7 +3,6 @@ package scheduler
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 
@@ -21,6 +20,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/util/assumecache"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/claimed"
 	"example.com/preemption/scheduler/internal/dra"
 )
 
@@ -167,7 +167,7 @@ func (p *Profile) AddResourceClaim(claim *resourcev1.ResourceClaim) {
 }
 
 // Unlimited is the allocatable amount of a resource that devices provide.
-const Unlimited = math.MaxInt32
+const Unlimited = claimed.Unlimited
 
 // Node returns a node as the cluster has to hold it: extended resources that it lacks and
 // that a DeviceClass provides are [Unlimited], so that only its devices decide.

@@ -2,25 +2,35 @@
 // Those are not among its requests, because no amount on a node says whether a claim can be met.
 package claimed
 
-// A Pod takes the place of a pod's Object.
-type Pod struct {
-	Object any
-	// Devices counts them by their kind. They only weigh the pod as a victim.
-	Devices map[string]int64
+import "math"
+
+// Unlimited is what a node has of an extended resource that such devices provide. It says nothing about their number.
+const Unlimited = math.MaxInt32
+
+// Devices are those of one driver. They only weigh a pod as a victim.
+type Devices struct {
+	Held   int64
+	OfNode int64 // zero if that is not known
 }
 
-// Split returns what a pod's Object wraps, or the object itself and no devices.
-func Split(object any) (own any, devices map[string]int64) {
-	if p, ok := object.(*Pod); ok {
-		return p.Object, p.Devices
-	}
-	return object, nil
+// A wrapper takes the place of a pod's Object.
+type wrapper struct {
+	object  any
+	devices map[string]Devices
 }
 
-// Join undoes [Split].
-func Join(own any, devices map[string]int64) any {
+// Join returns what to store as the Object of a pod that holds some devices.
+func Join(own any, devices map[string]Devices) any {
 	if len(devices) == 0 {
 		return own
 	}
-	return &Pod{own, devices}
+	return &wrapper{own, devices}
+}
+
+// Split undoes [Join].
+func Split(object any) (own any, devices map[string]Devices) {
+	if w, ok := object.(*wrapper); ok {
+		return w.object, w.devices
+	}
+	return object, nil
 }

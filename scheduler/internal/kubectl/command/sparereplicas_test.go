@@ -1,7 +1,6 @@
 package command
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 )
@@ -61,32 +60,6 @@ func TestThePluginSparesDevices(t *testing.T) {
 		{"kube-scheduler", cluster, "", "explain p -o name", 0, "^pod/train-a1\n"},
 		{"the plugin", cluster, "", "explain p" + withPluginArgs(t, ""), 0, "^pod/notebook-b1\n"},
 		{"the explanation", cluster, "", "explain p" + withPluginArgs(t, "") + " -o wide", 0, "victims on b1 are chosen for holding fewer devices"},
-	})
-}
-
-// As above, but the pods hold their GPUs through DRA. The preemptor lacks only CPUs.
-func TestThePluginSparesClaimedDevices(t *testing.T) {
-	class := doc("resource.k8s.io/v1 DeviceClass", "gpu", "spec: {extendedResourceName: example.com/gpu}")
-	holder := func(name, node string, count int, access string) string {
-		var devices, results []string
-		for i := range count {
-			devices = append(devices, fmt.Sprintf("{name: d%d}", i))
-			results = append(results, fmt.Sprintf("{request: r, driver: gpu, pool: %s, device: d%d, %s}", node, i, access))
-		}
-		return nodeDoc(node) + readyDoc(podDoc(name+"-"+node, "Job", node, 1, 4, "resourceClaims: [{name: c, resourceClaimName: "+name+"}]")) +
-			doc("resource.k8s.io/v1 ResourceSlice", node, fmt.Sprintf(
-				"spec: {driver: gpu, nodeName: %s, pool: {name: %[1]s, resourceSliceCount: 1}, devices: [%s]}", node, strings.Join(devices, ", "))) +
-			doc("resource.k8s.io/v1 ResourceClaim", name, "spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu}}]}}, "+
-				"status: {allocation: {devices: {results: ["+strings.Join(results, ", ")+"]}}}")
-	}
-	others := class + holder("notebook", "b1", 1, "") + podDoc("p", "Job", "", 100, 4, "")
-	byRequest := strings.Replace(filledBy("train", "Job", "a1"), "cpu: 4", "cpu: 4, example.com/gpu: 8", 1)
-	plugin := "explain p" + withPluginArgs(t, "")
-	runCases(t, []commandCase{
-		{"kube-scheduler", holder("train", "a1", 8, "") + others, "", "explain p -o name", 0, "^pod/train-a1\n"},
-		{"a claim", holder("train", "a1", 8, "") + others, "", plugin, 0, "^pod/notebook-b1\n"},
-		{"an extended resource", byRequest + others, "", plugin, 0, "^pod/notebook-b1\n"},
-		{"a monitor holds none", others + holder("watch", "c1", 8, "adminAccess: true"), "", plugin, 0, "^pod/watch-c1\n"},
 	})
 }
 

@@ -7,7 +7,6 @@ import (
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"example.com/preemption"
 	"example.com/preemption/internal/claimed"
 	"example.com/preemption/scheduler/internal/dra"
 )
@@ -32,17 +31,7 @@ func (d deviceClaims) get(namespace, name string) (*resourcev1.ResourceClaim, er
 	return nil, errNoClaim
 }
 
-// withDevices returns the Object of a pod. Extended resources that devices provide count here too, because their amounts on the
-// nodes are unlimited.
-func (l *Ledger) withDevices(pod *v1.Pod, requests preemption.Resources) any {
-	held := dra.HeldBy(pod, l.deviceClaims.get)
-	for name := range l.ofDevices {
-		if requests[name] > 0 {
-			if held == nil {
-				held = map[string]int64{}
-			}
-			held[name] += requests[name]
-		}
-	}
-	return claimed.Join(pod, held)
+// withDevices returns the Object of a pod.
+func (l *Ledger) withDevices(pod *v1.Pod) any {
+	return claimed.Join(pod, dra.HeldBy(pod, l.deviceClaims.get, l.deviceSizes))
 }
