@@ -136,6 +136,10 @@ func (d *deliberation) isLighterAndHarmless(k *Candidate) bool {
 	if runningDevices(k) >= runningDevices(was) || !asCheap(k, was, d.ordersBeforeDevices()) || !d.cluster.protectsAsMuch(k, was) {
 		return false
 	}
+	// Where waiting has a cost, the search counts the devices of terminating pods too. Only Examine would come upon heavier victims.
+	if !d.waitsForFree() && compareDevices(k, was) >= 0 && compareInOrder(k, was, d.ordersBeforeDevices()) == 0 {
+		return false
+	}
 	pinned := func(k *Candidate) int64 { return countPinned(l.newlyLost(k.Victims)...) }
 	return l.losesNoMore(k, was) && pinned(k) <= pinned(was) && l.countDepleted(k, depletesDamaged) <= l.countDepleted(was, depletesDamaged) &&
 		!slices.ContainsFunc(k.Pods(), d.delaysStart()) && !slices.ContainsFunc(k.Pods(), hasCost)
@@ -167,7 +171,7 @@ func (d *deliberation) amongHarmless(p pass) pass {
 		}
 		_, harm := l.depletionByPod(x, 1)
 		isDriver := !isReplica(x) && l.runningIn(ownedBy(x)).pods > 0
-		return (harm == depletesDamaged || isDriver || hasCost(x)) && !kept.except[c.pods.numberOf(x)]
+		return (harm == depletesDamaged || isDriver || hasCost(x) || x.Unique || x.Pinned()) && !kept.except[c.pods.numberOf(x)]
 	}
 	priority := d.members()[0].Priority
 	isLower := func(nominee *Pod) bool { return nominee.Priority < priority }
@@ -182,5 +186,8 @@ func (d *deliberation) amongHarmless(p pass) pass {
 		}
 		return n != v.Nodes[0] || !slices.ContainsFunc(v.Pods, harms) && devicesOf(withoutTerminating([]*Victim{v})...) < held
 	})
+	if len(l.outagesBy(was.Victims)) >= toDelete(was) { // as many other pods cannot cause more outages
+		kept.from = math.MaxInt32
+	}
 	return d.keeping(p, kept)
 }

@@ -387,6 +387,22 @@ func TestDevicesAreNotWorthALongWait(t *testing.T) {
 	}
 }
 
+// No pod has an owner. The lightest has a cost, so the next one goes.
+func TestTheNextLightestPodWithoutAnOwnerGoes(t *testing.T) {
+	s := &site{Now: noon}
+	for _, gpus := range []int64{1, 2, 8} {
+		name := fmt.Sprint("of", gpus)
+		s.node(name, has(4, 8))
+		s.pod("", name, name, has(4, gpus))
+	}
+	s.Pods[0].Cost = 1
+	for route, victims := range victimsByRoute(t, fixture.NewCluster(t, s.ClusterState), preemption.Evaluator{}, s.pending("urgent", has(4, 1))) {
+		if apps(victims) != "of2" {
+			t.Errorf("%s evicts %v", route, victims)
+		}
+	}
+}
+
 // The lightest job leaves enough only together with an earlier victim. That is too slow, or its room is promised to a lower pod.
 func TestDevicesAreNotWorthANomineesRoomOrASlowerStart(t *testing.T) {
 	for trouble, want := range map[string]string{"none": "two", "a nominee": "three", "a slow victim": "three"} {
