@@ -67,6 +67,9 @@ func (r deviceRule) prefers(rivals, chosen []*preemption.Pod, rivalsStartedLater
 	if slices.ContainsFunc(slices.Concat(rivals, chosen), func(p *preemption.Pod) bool { return p.Cost > 0 }) {
 		return false
 	}
+	if is == was && countPinned(r.state.Pods) > 0 { // a spare replica may have gone in the place of a pinned pod, whatever its start
+		return false
+	}
 	isSpecial := func(p *preemption.Pod) bool { return p.Unique || p.Pinned() }
 	if !slices.ContainsFunc(r.state.Pods, func(p *preemption.Pod) bool { return p.Owner != preemption.Owner{} || isSpecial(p) }) {
 		return true // no pod is more worth sparing than another
