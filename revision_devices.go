@@ -54,7 +54,15 @@ func (d *deliberation) searchLighter(p pass) *revision {
 	}
 	if d.pod != nil {
 		nodes := d.nodesWithLighterVictims(p)
-		if nodes.Subtract(p.excluded); nodes.IsEmpty() {
+		nodes.Subtract(p.excluded)
+		// A few steps suffice only in the engine, which looks for nothing but what beats the victims that stand. It draws no sample.
+		if p.sampled != nil && p.weighsBriefly() {
+			p.Sampling = nil
+			if nodes.Len() > p.sampled.Len() {
+				nodes.Intersect(*p.sampled)
+			}
+		}
+		if nodes.IsEmpty() {
 			return nil
 		}
 		p.excluded = columnar.AllNodes(len(d.cluster.nodes))
@@ -75,7 +83,8 @@ func (d *deliberation) weighed(p pass, start int64) pass {
 	if p.kept == nil || !p.kept.keepsAllIrreplaceable() {
 		kinds |= columnar.Irreplaceable
 	}
-	p.weighing = &weighing{d.cluster.deviceBoundsFor(standing.Victims, kinds), &standing, start}
+	isBrief := d.firstPass.victimSearch != bestVictims && p.hasCustomDryRuns()
+	p.weighing = &weighing{d.cluster.deviceBoundsFor(standing.Victims, kinds), &standing, start, isBrief}
 	return p
 }
 

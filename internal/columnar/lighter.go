@@ -9,7 +9,8 @@ import "example.com/preemption/internal/score"
 //  2. It ignores the starts, and evaluates each node that may have lighter victims. That settles the devices.
 //  3. It searches as usual again, and now the bounds hold.
 //
-// The last part is needless if the best has only gained a later start since the ceiling.
+// The last part is needless if the best has only gained a later start since the ceiling. Decide compares all criteria, so no later
+// part returns to a node that it has seen.
 
 // searchByDevices is searchAll with the devices.
 func (x *search) searchByDevices() {

@@ -481,6 +481,36 @@ func TestSampleChoosesAmongTheLightest(t *testing.T) {
 	}
 }
 
+// A sample finds a rare notebook wherever it runs. Where notebooks are common, it still varies the choice.
+func TestPlainSampleFindsANotebook(t *testing.T) {
+	for every, leastChosen := range map[int]int{400: 1, 2: 10} {
+		s := &site{}
+		for i := range 400 {
+			name, gpus := fmt.Sprint("n", i), int64(8)
+			if i%every == 0 {
+				gpus = 1
+			}
+			s.node(name, has(64, gpus))
+			s.job(name, name, has(1, gpus))
+		}
+		c, chosen := fixture.NewCluster(t, s.ClusterState), map[*preemption.Node]bool{}
+		e := preemption.Evaluator{Sampling: &preemption.Sampling{Min: 20, Offset: rand.New(rand.NewPCG(1, 1)).IntN}}
+		for i := range 16 {
+			e.Filters = [][]preemption.Filter{nil, append(preemption.DefaultFilters(), lenient)}[i/8]
+			for route, decide := range fixture.BothWays(&e) {
+				r, err := decide(t.Context(), c, s.pending("urgent", has(1, 1)))
+				if check(t, err); r.Delete[0].Requests["gpu"] != 1 {
+					t.Fatalf("%s evicts %v, which has eight GPUs", route, r.Delete)
+				}
+				chosen[r.Node] = true
+			}
+		}
+		if len(chosen) < leastChosen {
+			t.Errorf("with a notebook on one node in %d, 32 decisions have chosen only %d nodes", every, len(chosen))
+		}
+	}
+}
+
 func TestCheckerKnowsTheRule(t *testing.T) {
 	for _, queue := range []string{"", "team"} {
 		s := &site{queue: queue}

@@ -87,10 +87,22 @@ func (w *world) members(count int) (members []*preemption.Pod) {
 func (w *world) evaluator() (e preemption.Evaluator) {
 	e.Victims, e.Budgets = pick(w, 0, 0, preemption.VictimsBest), pick(w, 0, 0, preemption.BudgetsRespected)
 	if w.IntN(4) == 0 {
-		e.Filters = append(preemption.DefaultFilters(), lenient)
+		e.Filters = append(preemption.DefaultFilters(), pick(w, lenient, spareGPU))
 	}
 	return e
 }
+
+// spareGPU wants one GPU more than is requested, which no bound knows.
+var spareGPU = preemption.PodsFilter("SpareGPU", true, func(p *preemption.Pod, n *preemption.Node, pods []*preemption.Pod) (fits preemption.Status) {
+	free := n.Allocatable["gpu"] - p.Requests["gpu"]
+	for _, other := range pods {
+		free -= other.Requests["gpu"]
+	}
+	if free < 1 {
+		return preemption.Status{Code: preemption.Unschedulable, Reasons: []string{"node(s) had no spare GPU"}}
+	}
+	return fits
+})
 
 // held is the definition of the manual, in eighths of a device.
 func (w *world) held(pods []*preemption.Pod) (sum int64) {
