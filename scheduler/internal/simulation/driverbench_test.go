@@ -69,7 +69,7 @@ func (s *site) twinMachine(gpus int) *node {
 	return n
 }
 
-// fill adds the nodes, each with so many pods of four low priorities.
+// fill adds the nodes, each with so many pods of four low priorities. Eight further pods hold no device, so they would be lighter victims.
 func (s *site) fill(pods int, want []any, machine func() *node) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range *siteNodes {
@@ -77,6 +77,9 @@ func (s *site) fill(pods int, want []any, machine func() *node) {
 		s.alike = len(s.nodes) > 1
 		for i := range pods {
 			s.runs(s.app(fmt.Sprint(n.name, "-", i), 10+10*random.Int32N(4), want...), n)
+		}
+		for i := range 8 {
+			s.runs(s.app(fmt.Sprint(n.name, "-plain-", i), 10+10*random.Int32N(4)), n)
 		}
 	}
 }
