@@ -14,10 +14,13 @@ type weighing struct {
 	standing *Candidate
 	// start is what victims with as many devices have to beat: score.Never if only lighter ones are of use.
 	start int64
-	// isBrief says that a custom dry run would have to be asked about each set of victims, which the first search has avoided. A node
-	// that needs such a search then gets only a few steps.
+	// isBrief says that a custom dry run would have to be asked about each set of victims, which the first search has avoided.
 	isBrief bool
 }
+
+// In a brief weighing, a node gets at most weighingSteps with the dry run, and each beyond its first steps counts weighingStepWeight times.
+// So the steps of a decision suffice to finish a few hard nodes, and the others keep what their first steps have found.
+const weighingSteps, weighingStepWeight = 8_000, 500
 
 func (r *ruleSet) weighsBriefly() bool { return r.weighing != nil && r.weighing.isBrief }
 

@@ -57,10 +57,7 @@ func (d *deliberation) searchLighter(p pass) *revision {
 		nodes.Subtract(p.excluded)
 		// A few steps suffice only in the engine, which looks for nothing but what beats the victims that stand. It draws no sample.
 		if p.sampled != nil && p.weighsBriefly() {
-			p.Sampling = nil
-			if nodes.Len() > p.sampled.Len() {
-				nodes.Intersect(*p.sampled)
-			}
+			nodes, p.Sampling = d.sampleAmong(nodes), nil
 		}
 		if nodes.IsEmpty() {
 			return nil
@@ -69,6 +66,19 @@ func (d *deliberation) searchLighter(p pass) *revision {
 		p.excluded.Subtract(nodes)
 	}
 	return &revision{pass: p, accepts: d.isLighterAndHarmless, reason: "holding fewer devices", breaksTie: true}
+}
+
+// sampleAmong returns a new sample of some nodes. That may miss the few where evictions help, so it adds those of the earlier samples.
+func (d *deliberation) sampleAmong(nodes columnar.NodeSet) columnar.NodeSet {
+	p, sample := d.firstPass, slices.Clone(*d.firstPass.sampled)
+	sample.Intersect(nodes)
+	if left := keep(p.potentialNodes(d.cluster, d.pod, p.sortedFilters().rules), nodes.Has); len(left) > 0 {
+		start := p.Sampling.start(len(left))
+		for i := range p.Sampling.Count(len(left)) {
+			sample.Set(left[(start+i)%len(left)], true)
+		}
+	}
+	return sample
 }
 
 // weighed returns a pass with a weighing. It searches for the best victims, because the reprieve of a node knows no devices.

@@ -1,6 +1,7 @@
 package devices
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -54,7 +55,8 @@ func (s *site) numberedNode(plain int, gpus ...int64) {
 
 // The jobs without GPUs are lighter, but of no use. To try all sets of four with them would take thousands of calls on each node.
 func TestCustomFilterIsNotAskedAboutEachSet(t *testing.T) {
-	const nodes, sample, mostCallsPerNode = 100, 10, 200
+	// A call takes at least two steps. Each node gets 320 steps and a reprieve, and about three get 8,000 more.
+	const nodes, sample, callsPerNode, callsForHardNodes = 100, 10, 200, 12_000
 	s, r := &site{}, rand.New(rand.NewPCG(1, 1))
 	for range nodes {
 		s.numberedNode(8, slices.Repeat([]int64{1}, 48)...)
@@ -64,7 +66,7 @@ func TestCustomFilterIsNotAskedAboutEachSet(t *testing.T) {
 	}
 	c := fixture.NewCluster(t, s.ClusterState)
 	for _, monotone := range []bool{true, false} {
-		for searched, sampling := range map[int]*preemption.Sampling{nodes: nil, sample: {Min: sample}} {
+		for searched, sampling := range map[int]*preemption.Sampling{nodes: nil, 2 * sample: {Min: sample}} {
 			f := &adjacentGPUs{wanted: 4}
 			e := f.evaluator(monotone)
 			e.Sampling = sampling
@@ -72,7 +74,7 @@ func TestCustomFilterIsNotAskedAboutEachSet(t *testing.T) {
 			check(t, err)
 			without := f.calls
 			_, err = e.Preempt(t.Context(), c, s.pending("urgent", has(1, 0)))
-			if check(t, err); f.calls-2*without > searched*mostCallsPerNode {
+			if check(t, err); f.calls-2*without > searched*callsPerNode+callsForHardNodes {
 				t.Errorf("monotone is %t: on %d nodes the rule takes %d further calls", monotone, searched, f.calls-2*without)
 			}
 		}
@@ -120,6 +122,58 @@ func TestLighterVictimsThatOnlyAFilterKnows(t *testing.T) {
 					t.Errorf("%s: with monotone %t and sampling %v it evicts %v, want the jobs of n0", route, monotone, sampling, r.Delete)
 				}
 			}
+		}
+	}
+}
+
+// The reprieve takes four jobs with six GPUs. The first steps of a node do not come upon the two jobs that hold five.
+func TestHardNodeGetsMoreSteps(t *testing.T) {
+	s := &site{}
+	s.numberedNode(5, 2, 3, 1, 1, 1)
+	for i, hours := range []time.Duration{9, 3, 0, 5, 1, 4, 6, 7, 8, 2} {
+		s.Pods[i].Start = noon.Add(-hours * time.Hour)
+	}
+	e := (&adjacentGPUs{wanted: 4}).evaluator(false)
+	for route, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, s.ClusterState), s.pending("urgent", has(1, 4)))
+		if check(t, err); !slices.Equal(r.Delete, s.Pods[:2]) {
+			t.Errorf("%s evicts %v, want %v", route, r.Delete, s.Pods[:2])
+		}
+	}
+}
+
+// Pools are runs of nodes, so the first sample may have only jobs of eight GPUs.
+func TestSampleFindsThePoolOfNotebooksBesideAFilter(t *testing.T) {
+	s := &site{}
+	for i := range 100 {
+		s.numberedNode(0, []int64{8, 1}[i/50])
+	}
+	e := (&adjacentGPUs{wanted: 1}).evaluator(true)
+	e.Sampling = &preemption.Sampling{Min: 10}
+	for route, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, s.ClusterState), s.pending("urgent", has(1, 1)))
+		if check(t, err); r.Delete[0].Requests["gpu"] != 1 {
+			t.Errorf("%s evicts %v, which has eight GPUs", route, r.Delete)
+		}
+	}
+}
+
+// Where the first sample has passed over most nodes, a new one of the same size has no victims.
+func TestSampleKeepsTheFewNodesWhereEvictionsHelp(t *testing.T) {
+	s := &site{}
+	for i := range 100 {
+		gpus := map[int]int64{50: 1, 99: 8}[i]
+		s.numberedNode(1, cmp.Or(gpus, 8))
+		if gpus == 0 {
+			s.Pods[2*i].Priority = 1000
+		}
+	}
+	e := (&adjacentGPUs{wanted: 1}).evaluator(true)
+	e.Sampling = &preemption.Sampling{Min: 10}
+	for route, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, s.ClusterState), s.pending("urgent", has(1, 0)))
+		if check(t, err); r.Node.Name != "n50" {
+			t.Errorf("%s evicts %v, want the job of one GPU on n50", route, r.Delete)
 		}
 	}
 }
