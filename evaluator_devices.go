@@ -19,8 +19,8 @@ type weighing struct {
 }
 
 // In a brief weighing, a node gets at most weighingSteps with the dry run, and each beyond its first steps counts weighingStepWeight times.
-// So the steps of a decision suffice to finish a few hard nodes, and the others keep what their first steps have found.
-const weighingSteps, weighingStepWeight = 8_000, 500
+// So the steps of a decision suffice to finish one hard node or several easier ones, and the others keep what their first steps have found.
+const weighingSteps, weighingStepWeight = 8_000, 2_000
 
 func (r *ruleSet) weighsBriefly() bool { return r.weighing != nil && r.weighing.isBrief }
 

@@ -55,8 +55,8 @@ func (s *site) numberedNode(plain int, gpus ...int64) {
 
 // The jobs without GPUs are lighter, but of no use. To try all sets of four with them would take thousands of calls on each node.
 func TestCustomFilterIsNotAskedAboutEachSet(t *testing.T) {
-	// A call takes at least two steps. Each node gets 320 steps and a reprieve, and about three get 8,000 more.
-	const nodes, sample, callsPerNode, callsForHardNodes = 100, 10, 200, 12_000
+	// A call takes at least two steps. Each node gets 320 steps and a reprieve, and one gets 8,000 more.
+	const nodes, sample, callsPerNode, callsForHardNodes = 100, 10, 200, 4_000
 	s, r := &site{}, rand.New(rand.NewPCG(1, 1))
 	for range nodes {
 		s.numberedNode(8, slices.Repeat([]int64{1}, 48)...)
