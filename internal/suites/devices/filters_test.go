@@ -206,3 +206,21 @@ func TestBestVictimsForAFilterAgainstTheDefinition(t *testing.T) {
 	}
 	wantSome(t, changed, 45)
 }
+
+// A group is listed first by its own priority, so its pod of priority 0 is the top victim even beside a pod of 10. That pod would
+// lose by itself, but the lighter victims need it.
+func TestPodBehindAGroupIsNotLeftInPlace(t *testing.T) {
+	s := &site{}
+	for i, gpus := range []int64{1, 3} {
+		s.numberedNode(0, 1, gpus)
+		s.group(fmt.Sprint("group", i), s.Pods[2*i])
+		s.PodGroups[i].Priority, s.Pods[2*i+1].Priority = 20, 10
+	}
+	e := (&adjacentGPUs{wanted: 4}).evaluator(true)
+	for route, decide := range fixture.BothWays(&e) {
+		r, err := decide(t.Context(), fixture.NewCluster(t, s.ClusterState), s.pending("urgent", has(1, 0)))
+		if check(t, err); r.Node.Name != "n0" {
+			t.Errorf("%s evicts %v, want the two GPUs of n0", route, r.Delete)
+		}
+	}
+}
