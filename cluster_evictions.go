@@ -1,7 +1,6 @@
 package preemption
 
 import (
-	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -102,61 +101,6 @@ func (c *Cluster) withStartedMembers(members []*Pod) []*Pod {
 		}
 	}
 	return all
-}
-
-// decisionsFor returns the decisions that were made for any of these pods.
-func (c *Cluster) decisionsFor(isStuck func(*Pod, *Node) bool, preemptors ...*Pod) (decisions evictedfor.Decisions) {
-	for _, p := range preemptors {
-		for id := range c.byPreemptor.victimsOf[p.asPreemptor()] {
-			if decisions == nil {
-				decisions = make(evictedfor.Decisions)
-			}
-			victim := c.pods.at(id).pod
-			decisions.Add(victim.EvictedFor, isStuck(victim, c.slotOf(id).node))
-		}
-	}
-	return decisions
-}
-
-// hasUsedUpItsDecisions reports whether a pod or gang evicts nobody more, because too many victims are stuck.
-func (c *Cluster) hasUsedUpItsDecisions(members []*Pod, isStuck func(*Pod, *Node) bool) bool {
-	if len(c.byPreemptor.victimsOf) == 0 || len(members) == 0 {
-		return false
-	}
-	own := c.withStartedMembers(members)
-	return c.decisionsFor(isStuck, own...).AreUsedUp(func(yield func(evictedfor.Decisions) bool) {
-		isOwn := (&Gang{Members: own}).membership()
-		for p := range c.pendingPodsAndReplicasBeside(members[0]) {
-			if !isOwn(p) && sharesDecisions(p, members[0]) && !yield(c.decisionsFor(isStuck, p)) {
-				return
-			}
-		}
-	})
-}
-
-// pendingPodsAndReplicasBeside yields those of a pod's workload, in any order.
-func (c *Cluster) pendingPodsAndReplicasBeside(p *Pod) iter.Seq[*Pod] {
-	return func(yield func(*Pod) bool) {
-		w, _ := workloadOf(p)
-		for id, x := range c.absent.pods {
-			if x.workload == w && x.count.pending > 0 && !yield(c.pods.at(id).pod) {
-				return
-			}
-		}
-		for _, r := range c.replicasOf(w) {
-			if !yield(c.pods.at(r.id).pod) {
-				return
-			}
-		}
-	}
-}
-
-// sharesDecisions reports whether a pod's further decisions count against another pod of its workload. Those of a replica do. Those
-// of a job's pod do only while it is pending and in the same group or none, so that an earlier run does not strand a later one.
-func sharesDecisions(p, with *Pod) bool {
-	w, owned := workloadOf(p)
-	other, _ := workloadOf(with)
-	return owned && w == other && p.Termination == NotTerminating && (isReplica(p) || p.NodeName == "" && p.Group == with.Group)
 }
 
 // jobThatEvicted returns the nominated pod or gang for which a victim was evicted, or zero if there is none.

@@ -224,7 +224,7 @@ func describeLeaving(c *Cluster) (lines []string) {
 	for id := range c.leavingBits.All {
 		lines = append(lines, c.pods.at(int32(id)).pod.Name)
 	}
-	for p := range c.overduePods(indexNoon) {
+	for p := range c.podsStuckAt(indexNoon.Add(stuckAfter)) {
 		lines = append(lines, p.Name+" is overdue")
 	}
 	slices.Sort(lines)
