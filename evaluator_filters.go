@@ -1,6 +1,8 @@
 package preemption
 
-// This file prepares the filters of one pod's decision.
+import "slices"
+
+// This file prepares the filters of one decision.
 
 // sharedFilters are prepared once for all searches and waits of one pod's decision, because a Prepare may read the whole cluster.
 type sharedFilters struct {
@@ -56,4 +58,28 @@ func (e pass) preparedFor(c *Cluster, p *Pod) (Prepared, error) {
 		return nil, preparationError(p, err)
 	}
 	return active.complete(e.filters(), p, c), nil
+}
+
+func (e *Evaluator) hasCustomDryRuns() bool {
+	custom := func(f Filter) bool { return !slices.Contains(sortedDefaults.own, f) }
+	return e.Filters != nil && slices.ContainsFunc(sortFilters(e.Filters).own, custom)
+}
+
+// informingWrappedSpreads returns the cluster to decide on for pods whose spreads must not have kube-scheduler's quirk; see
+// [PodTopologySpread]. Any custom filter may wrap that filter and its dry runs, and then only the view reaches it. So
+// where the quirk could show, the decision is made on a clone that tells it.
+func (e *Evaluator) informingWrappedSpreads(c *Cluster, members ...*Pod) *Cluster {
+	if e.Filters == nil || c.spreadMembers != nil || !slices.ContainsFunc(members, c.spreadMayMiscount) || !e.hasCustomDryRuns() {
+		return c
+	}
+	informing := c.Clone()
+	informing.spreadMembers = (&Gang{Members: slices.Clone(members)}).membership()
+	return informing
+}
+
+func (e *Evaluator) knownStatusOf(n *Node) (Status, bool) {
+	if e.Statuses == nil {
+		return Status{}, false
+	}
+	return e.Statuses(n)
 }
