@@ -6,6 +6,7 @@ import (
 
 	"example.com/preemption/internal/columnar"
 	"example.com/preemption/internal/cover"
+	"example.com/preemption/internal/reclaim"
 )
 
 // Eight workers need eight victims, and the cluster has 5,000 nodes. Only a few of those can be in a best plan. A shortlist takes
@@ -16,7 +17,7 @@ import (
 // group costs on each node only its pods there. No real plan is cheaper than the best one under these rules. So a real plan that
 // costs the same, and violates no PDB, is the best of all. If the shortlist has no such plan, the other attempts search all nodes.
 //
-// The files gang_shortlist_*.go have the distribution of the members, the groups on several nodes, the domains and the tenants.
+// The files gang_shortlist_*.go have the distribution of the members, and the groups on several nodes.
 type shortlist struct {
 	*gangSearch
 	dueBy       int64             // see [Cluster.outlookFor]
@@ -193,4 +194,90 @@ func (l *shortlist) suffices(top int64, open columnar.NodeSet) bool {
 		}
 		return false
 	})
+}
+
+// A gang with [Gang.Within] needs one rack, so the cheapest nodes of the cluster say little. A [shortlist] bounds each domain by
+// the outlook, which reads no pod, and then searches the few domains whose bound is below the best plan.
+
+// A boundedDomain is one in which no plan is cheaper than least.
+type boundedDomain struct {
+	domain
+	least cover.Cost
+}
+
+// promisingDomains returns those that may have room for the members, the most promising first.
+func (l *shortlist) promisingDomains(outlook *columnar.Outlook) (list []boundedDomain) {
+	open, size := outlook.OpenFor(l.demands), len(l.members)
+	var options [][]cover.Option
+	var slab []cover.Option
+	for _, d := range l.domains {
+		if len(l.domains) == 1 || slices.ContainsFunc(d.indices, l.own.Has) {
+			list = append(list, boundedDomain{d, cover.Nothing})
+			continue
+		}
+		options, slab = options[:0], slab[:0]
+		for node := range d.among(open) {
+			from := len(slab)
+			slab = outlook.AppendOptions(slab, node, l.demands, size)
+			options = append(options, slab[from:])
+		}
+		if picks, found := cover.Distribute(options, size); found {
+			list = append(list, boundedDomain{d, surely(cover.CostOf(options, picks))})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b boundedDomain) int { return a.least.Compare(b.least) })
+	return list
+}
+
+// enter closes all nodes outside a domain, and forgets what has been listed.
+func (l *shortlist) enter(d domain) {
+	l.inside = columnar.AllNodes(len(l.cluster.nodes))
+	l.closed = slices.Clone(l.inside)
+	if len(d.indices) < len(l.cluster.nodes) {
+		clear(l.inside)
+		for _, node := range d.indices {
+			l.inside.Set(node, true)
+		}
+	}
+	l.closed.Subtract(l.inside)
+	l.closed.Add(l.outsidePool)
+	l.closed.Add(l.own)
+	l.due, l.listed, l.rankings = slices.Clone(l.own), make(map[int][]*share), nil
+	l.due.Intersect(l.inside)
+}
+
+// Among tenants the rules of a [shortlist] are easier still: it may evict any number of pods from a queue that could lose one, and
+// needs no quota. It evicts no last resort, because any plan without one is better. So its best plan is the best of all, if the real
+// rules allow it and find no last resort in it.
+
+// admitReclaimable lets the search read the pods of every priority, and take those that some plan might reclaim or await.
+func (l *shortlist) admitReclaimable() {
+	t := l.tenancy()
+	l.collectPossibleVictims()
+	l.admits = func(n *gangNode, x columnar.Resident) bool {
+		var access reclaim.Access
+		if x.Ref >= 0 {
+			access = t.accessTo(x.Ref, x.Priority, l.restOf(n, &x) != nil)
+		} else {
+			access = t.accessToUnit(l.cluster.engine.units[^x.Ref], x.Priority).access
+		}
+		return access != reclaim.Barred && (access != reclaim.Own || !l.hasLastResorts()) &&
+			l.cluster.outranks(l.preemptor, l.AnyPriority, l.victim(n, &x))
+	}
+}
+
+// hasLastResorts reports false if only elastic groups have switched on the rules between tenants. All victims then count alike.
+func (q *gangQuery) hasLastResorts() bool { return len(q.cluster.queues.list) > 0 }
+
+// mayShrinkUpTo reports whether an elastic group could lose single pods up to a top. The table only has whole groups.
+func (c *Cluster) mayShrinkUpTo(top int64) bool {
+	return top > waitingTop && slices.ContainsFunc(c.engine.units, func(u *groupUnit) bool {
+		return u != nil && int64(u.tally.Rank()) <= top && c.elasticMinCount(u) > 0
+	})
+}
+
+// isFair reports whether the rules between tenants allow a plan, and count no victim as a last resort.
+func (q *gangQuery) isFair(p *gangPlan) bool {
+	t := q.beginPlan(q.gang.Members...)
+	return t.checkRulesAndPDBs(p.victims).Fits() && (!q.hasLastResorts() || t.costOf(p.victims...).Own == 0)
 }
