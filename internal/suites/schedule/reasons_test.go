@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/searches"
 )
 
 const (
@@ -136,9 +137,11 @@ func TestASkippedPodGetsItsOwnReason(t *testing.T) {
 	secret, large := sized(8, "secret", 0, ""), sized(16, "large", 0, "")
 	secret.Namespace, large.Namespace = "a", "b"
 	s.add(secret, large)
-	for d, err := range s.Schedule(s.Context(), noon, nil) {
-		if s.must(err); d.Pods[0].Name == "large" && (!isSkipped(d) || !strings.HasPrefix(d.Refusal, tooLarge) || strings.Contains(d.Refusal, "secret")) {
-			t.Errorf("it is skipped: %t, with the refusal %q", isSkipped(d), d.Refusal)
+	watch := &searches.Watch{Context: s.Context()}
+	for d, err := range s.Schedule(watch, noon, nil) {
+		hasSearched := watch.HasSearched()
+		if s.must(err); d.Pods[0].Name == "large" && (hasSearched || !strings.HasPrefix(d.Refusal, tooLarge) || strings.Contains(d.Refusal, "secret")) {
+			t.Errorf("it has cost a search: %t, with the refusal %q", hasSearched, d.Refusal)
 		}
 	}
 }

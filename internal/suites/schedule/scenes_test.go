@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/testkit/searches"
 )
 
 const gpu = "gpu"
@@ -23,6 +23,8 @@ type scene struct {
 	*preemption.Cluster
 	now    time.Time
 	adjust func(*preemption.Decision, *preemption.Evaluator)
+
+	searched []string // the first pod of each decision that has cost a search in the last cycle
 }
 
 func newScene(t *testing.T, nodes int, pods ...*preemption.Pod) *scene {
@@ -74,10 +76,6 @@ func deleted(p *preemption.Pod, due time.Time) *preemption.Pod {
 	return p
 }
 
-func isSkipped(d *preemption.Decision) bool {
-	return unpublished.Of(new(preemption.Cluster)).WasSkipped(d)
-}
-
 func describe(d *preemption.Decision) (steps []string) {
 	for _, p := range d.Stop {
 		steps = append(steps, "stop "+p.Name)
@@ -93,8 +91,12 @@ func describe(d *preemption.Decision) (steps []string) {
 func (s *scene) expect(want string, inLoop ...func(*preemption.Decision)) {
 	s.Helper()
 	var steps []string
-	for d, err := range s.Schedule(s.Context(), s.now, s.adjust) {
-		s.must(err)
+	watch := &searches.Watch{Context: s.Context()}
+	s.searched = nil
+	for d, err := range s.Schedule(watch, s.now, s.adjust) {
+		if s.must(err); watch.HasSearched() {
+			s.searched = append(s.searched, d.Pods[0].Name)
+		}
 		steps = append(steps, describe(d)...)
 		for _, f := range inLoop {
 			f(d)
@@ -513,18 +515,13 @@ func TestTenThousandRefusedPodsCostOneSearchBesideAntiAffinity(t *testing.T) {
 	db := pod("db", 9, "n0")
 	others := &preemption.Selector{MatchLabels: map[string]string{"app": "db"}}
 	db.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{{TopologyKey: "rack", Selector: others}}}
-	s, searches := newScene(t, 1, db), 0
+	s := newScene(t, 1, db)
 	for i := range 10_000 {
 		p := pod(fmt.Sprint("task", i), 1, "")
 		p.Labels = map[string]string{"index": p.Name}
 		s.add(p)
 	}
-	s.expect("", func(d *preemption.Decision) {
-		if !isSkipped(d) {
-			searches++
-		}
-	})
-	if searches != 1 {
-		t.Errorf("the cycle takes %d searches", searches)
+	if s.expect(""); len(s.searched) != 1 {
+		t.Errorf("the cycle takes %d searches", len(s.searched))
 	}
 }

@@ -2,6 +2,7 @@ package schedule_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -65,16 +66,13 @@ func spreading(s *preemption.Selector, matchLabelKeys ...string) *preemption.Con
 
 func (p pair) constrainBoth(c *preemption.Constraints) { p.a.Constraints, p.b.Constraints = c, c }
 
-func skipsB(t *testing.T, differ func(pair)) (skipped bool) {
+func skipsB(t *testing.T, differ func(pair)) bool {
 	p := pair{newScene(t, 1, pod("db", 9, "n0")), pod("a", 5, ""), pod("b", 5, "")}
 	differ(p)
 	p.add(p.a, p.b)
-	p.expect("", func(d *preemption.Decision) {
-		if d.Pods[0].Name == "b" {
-			skipped = isSkipped(d)
-		}
-	})
-	return skipped
+	hasItsTurn := false
+	p.expect("", func(d *preemption.Decision) { hasItsTurn = hasItsTurn || d.Pods[0].Name == "b" })
+	return hasItsTurn && !slices.Contains(p.searched, "b")
 }
 
 // In another cluster each of these differences could give b a place, so the refusal of a says nothing about it.

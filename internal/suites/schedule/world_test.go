@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/testkit/searches"
 )
 
 // A world is a platform that stores its pods, and carries out the decisions. It reads nothing from the scheduler's cluster.
@@ -279,7 +280,8 @@ func (w *world) cycle() bool {
 		w.restart()
 	}
 	var changes []string
-	for d, err := range w.cluster.Schedule(w.Context(), w.now.Add(w.clockError), w.adjust) {
+	watch := &searches.Watch{Context: w.Context()}
+	for d, err := range w.cluster.Schedule(watch, w.now.Add(w.clockError), w.adjust) {
 		if w.must(err); w.judge != nil {
 			w.judge(d)
 		}
@@ -289,7 +291,7 @@ func (w *world) cycle() bool {
 		}
 		w.count["starts"] += len(d.Start)
 		w.count["victims"] += len(d.Stop)
-		if isSkipped(d) {
+		if !watch.HasSearched() {
 			w.count["skips"]++
 		}
 		if w.afterStoring != nil {
