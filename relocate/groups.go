@@ -38,12 +38,12 @@ func groupsOf(state preemption.ClusterState) map[name]*group {
 	for _, spec := range state.PodGroups {
 		g := &group{critical: spec.Priority >= criticalPriority}
 		if spec.DisruptionMode == preemption.DisruptAll {
-			g.unit = &unit{minimum: spec.MinCount}
+			g.unit, g.within = &unit{minimum: spec.MinCount}, spec.Within
 		}
 		above := composites[name{spec.Namespace, spec.Parent}]
 		for level := 0; level < groupLevels && above != nil; level++ {
 			if above.DisruptionMode == preemption.DisruptAll {
-				g.unit = units[above]
+				g.unit, g.within = units[above], "" // Only a group that is a gang by itself has a domain.
 			}
 			g.critical = g.critical || above.Priority >= criticalPriority
 			above = composites[name{above.Namespace, above.Parent}]

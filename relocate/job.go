@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
 )
 
 // A job is the gang that is to start.
@@ -53,9 +52,9 @@ func validateJob(g *preemption.Gang) error {
 // addJob takes the members out of the draft's cluster, so that the search can put them in. The cluster validates
 // them on the way.
 func (d *draft) addJob(g *preemption.Gang) error {
-	if g.Within == "" {
+	if own := d.groups[name{g.Members[0].Namespace, g.Members[0].Group}]; g.Within == "" && own != nil {
 		confined := *g
-		confined.Within = unpublished.Of(d.cluster).Within(d.cluster, g.Members[0])
+		confined.Within = own.within
 		g = &confined
 	}
 	d.job = &job{Gang: g, known: make(map[name]bool)}

@@ -106,9 +106,6 @@ func (d *draft) enter(p *pod) {
 // addRunning records what protects a running pod. The job's members have been entered by then.
 func (d *draft) addRunning(p *pod) {
 	if g := p.group; g != nil {
-		if g.within == "" {
-			g.within = unpublished.Of(d.cluster).Within(d.cluster, p.Pod)
-		}
 		if g.within == "" && d.mover.Within != nil {
 			g.within = d.mover.Within(p.Pod)
 		}
