@@ -1,9 +1,7 @@
 package preemption
 
 import (
-	"maps"
 	"math"
-	"reflect"
 	"slices"
 	"sync"
 
@@ -132,10 +130,7 @@ func (x *comingRoom) tiesOf(p *Pod) uint8 {
 	if p == nil || p.returnsLater() {
 		return mostTies
 	}
-	i := slices.IndexFunc(x.tied, func(o *Pod) bool {
-		a, b := p.constraints().NodeAffinity, o.constraints().NodeAffinity
-		return maps.Equal(p.NodeSelector, o.NodeSelector) && (len(a)+len(b) == 0 || reflect.DeepEqual(a, b))
-	})
+	i := slices.IndexFunc(x.tied, func(o *Pod) bool { return sameNodeSelection(p, o) })
 	if i < 0 {
 		if i = len(x.tied); i < mostTies {
 			x.tied = append(x.tied, p)

@@ -106,6 +106,29 @@ func (c *Constraints) equal(o *Constraints) bool {
 	return c == o || c != nil && o != nil && reflect.DeepEqual(c, o)
 }
 
+// sameConstraints reports whether two pods demand the same of nodes and of other pods.
+func sameConstraints(a, b *Pod) bool {
+	return sameNodeRules(a, b) && a.Constraints.equal(b.Constraints)
+}
+
+// sameNodeRules reports whether two pods select the same nodes and tolerate the same taints. [Pod.Unjudged] is no such rule,
+// because it refuses all nodes alike, and only under some filters.
+func sameNodeRules(a, b *Pod) bool {
+	return sameNodeSelection(a, b) && slices.Equal(a.Tolerations, b.Tolerations)
+}
+
+// sameNodeSelection is asked about most pods of a queue or a pool, for which reflect.DeepEqual is too slow.
+func sameNodeSelection(a, b *Pod) bool {
+	same := func(x, y Requirement) bool {
+		return x.Key == y.Key && x.Operator == y.Operator && slices.Equal(x.Values, y.Values)
+	}
+	sameTerm := func(x, y NodeSelectorTerm) bool {
+		return slices.EqualFunc(x.MatchExpressions, y.MatchExpressions, same) && slices.EqualFunc(x.MatchFields, y.MatchFields, same)
+	}
+	return (len(a.NodeSelector)+len(b.NodeSelector) == 0 || maps.Equal(a.NodeSelector, b.NodeSelector)) &&
+		slices.EqualFunc(a.constraints().NodeAffinity, b.constraints().NodeAffinity, sameTerm)
+}
+
 // Validate returns an error that names the first field which the Kubernetes API would reject.
 func (c *Constraints) Validate() error {
 	if c == nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
+	"example.com/preemption/internal/waiting"
 )
 
 // A group is the pods that name one pod group, apart from those that are terminating.
@@ -36,7 +37,7 @@ func groupsOf(state preemption.ClusterState) map[name]*group {
 	}
 	groups := make(map[name]*group)
 	for _, spec := range state.PodGroups {
-		g := &group{critical: spec.Priority >= criticalPriority}
+		g := &group{critical: spec.Priority >= waiting.CriticalPriority}
 		if spec.DisruptionMode == preemption.DisruptAll {
 			g.unit, g.within = &unit{minimum: spec.MinCount}, spec.Within
 		}
@@ -45,7 +46,7 @@ func groupsOf(state preemption.ClusterState) map[name]*group {
 			if above.DisruptionMode == preemption.DisruptAll {
 				g.unit, g.within = units[above], "" // Only a group that is a gang by itself has a domain.
 			}
-			g.critical = g.critical || above.Priority >= criticalPriority
+			g.critical = g.critical || above.Priority >= waiting.CriticalPriority
 			above = composites[name{above.Namespace, above.Parent}]
 		}
 		groups[name{spec.Namespace, spec.Name}] = g

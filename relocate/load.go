@@ -7,10 +7,11 @@ import (
 
 	"example.com/preemption"
 	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/waiting"
 )
 
-// criticalPriority is the lowest priority of a system-critical pod.
-const criticalPriority = 2_000_000_000
+// rules are those of the library that have no exported name. They hold no state.
+var rules = unpublished.Of(new(preemption.Cluster))
 
 // newDraft returns a draft in which nothing has moved and no member has a place yet.
 func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemption.Gang) (*draft, error) {
@@ -33,7 +34,7 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	if err := d.addJob(g); err != nil || d.job.nominated {
 		return d, err
 	}
-	isStuck := unpublished.Of(c).StuckPods(c)
+	isStuck := rules.StuckPods(c)
 	for _, s := range d.sites {
 		if d.failed() {
 			return nil, d.err
@@ -65,7 +66,7 @@ func (d *draft) addBound(bound *preemption.Pod, s *site, isStuck bool) {
 	switch {
 	case bound.Termination == preemption.NotTerminating:
 		p := d.addResident(bound, s)
-		p.movable = accepted && p.Priority < criticalPriority && !bound.Pinned() && d.limits.allowRestart(bound) && d.canJudge(bound)
+		p.movable = accepted && p.Priority < waiting.CriticalPriority && !bound.Pinned() && d.limits.allowRestart(bound) && d.canJudge(bound)
 		d.enter(p)
 		d.addRunning(p)
 	case accepted:
