@@ -6,6 +6,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"example.com/preemption/internal/waiting"
 	"example.com/preemption/scheduler/explanation"
 	"example.com/preemption/scheduler/internal/kubectl/explain"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
@@ -65,16 +66,13 @@ var podChecks = []check{
 		fix: "set priorityClassName: system-node-critical (and priority: 2000001000) in the manifest on the node",
 		look: func(a *auditor, found func(string, ...string)) {
 			for _, p := range a.shown() {
-				if explain.IsMirror(p) && a.priority[p] < systemCritical {
+				if explain.IsMirror(p) && a.priority[p] < waiting.CriticalPriority {
 					found(fmt.Sprintf("static pod %s/%s on node %s has priority %d", p.Namespace, p.Name, p.Spec.NodeName, a.priority[p]), pod(p))
 				}
 			}
 		},
 	},
 }
-
-// systemCritical is the value of system-cluster-critical.
-const systemCritical = 2_000_000_000
 
 // ordinary is the priority of pods that say nothing about it.
 func (a *auditor) ordinary() int32 {
