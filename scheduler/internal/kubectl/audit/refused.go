@@ -62,8 +62,8 @@ func addRefused(a *explanation.Audit, refused map[workload.Key]string, err error
 // about a class and a check has a finding for it, that is the only new finding. Otherwise it stays
 // an error.
 func refusedClass(a *explanation.Audit, err error) (*explanation.Audit, error) {
-	var refusal *dump.ClassRefusal
-	if !errors.As(err, &refusal) {
+	refusal, ok := errors.AsType[*dump.ClassRefusal](err)
+	if !ok {
 		return nil, err
 	}
 	var id string

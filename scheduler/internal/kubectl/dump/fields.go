@@ -12,8 +12,7 @@ import (
 
 // unknownField returns the path of the field that a strict decoder does not know, or "" for a repeated field.
 func unknownField(fault error) string {
-	var at json.FieldError
-	if errors.As(fault, &at) && strings.HasPrefix(fault.Error(), "unknown field") {
+	if at, ok := errors.AsType[json.FieldError](fault); ok && strings.HasPrefix(fault.Error(), "unknown field") {
 		return at.FieldPath()
 	}
 	return ""

@@ -23,8 +23,8 @@ func located(err error, data []byte) error {
 			return at
 		}
 	}
-	var wrong *stdjson.UnmarshalTypeError
-	if !errors.As(err, &wrong) {
+	wrong, ok := errors.AsType[*stdjson.UnmarshalTypeError](err)
+	if !ok {
 		return shortened(err)
 	}
 	number, isNumber := strings.CutPrefix(wrong.Value, "number ")
@@ -49,8 +49,8 @@ func readable(typ string) string {
 	case strings.HasPrefix(typ, "map["):
 		return "map"
 	}
-	if i := strings.LastIndexByte(typ, '.'); i >= 0 {
-		return typ[i+1:]
+	if _, name, hasPackage := strings.CutLast(typ, "."); hasPackage {
+		return name
 	}
 	return typ
 }

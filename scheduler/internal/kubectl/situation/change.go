@@ -41,8 +41,8 @@ const ChangeForms = `priority=N, priorityClass=NAME, preemptionPolicy=Never|Pree
 // its namespace and a slash.
 func ParseChange(text string) (Change, error) {
 	c := Change{text: text}
-	last := strings.LastIndexByte(text, '=') // a selector may have more
-	what, value := strings.TrimSpace(text[:max(last, 0)]), strings.TrimSpace(text[last+1:])
+	what, value, _ := strings.CutLast(text, "=") // a selector may have more
+	what, value = strings.TrimSpace(what), strings.TrimSpace(value)
 	if what == "" || value == "" {
 		return c, fmt.Errorf("%q is no change: want %s", text, ChangeForms)
 	}

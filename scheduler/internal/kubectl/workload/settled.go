@@ -76,8 +76,8 @@ func ControllerName(p *v1.Pod) string {
 			continue
 		}
 		name, isNew := strings.CutSuffix(owner.Name, "-"+newRevision)
-		if i := strings.LastIndexByte(name, '-'); !isNew && i > 0 { // Settled has kept the old ReplicaSet
-			name = name[:i]
+		if base, _, _ := strings.CutLast(name, "-"); !isNew && base != "" { // Settled has kept the old ReplicaSet
+			name = base
 		}
 		key = keyOf(p.Namespace, kind, name)
 	}
