@@ -11,7 +11,8 @@ import (
 // Constraints are the required affinity and topology spread of a [Pod]. Preferences never
 // affect preemption, so they are not stated. A nil *Constraints has none.
 //
-// Of a bound or nominated pod only PodAntiAffinity matters.
+// Of a bound pod only PodAntiAffinity matters to other pods. Of a nominated one TopologySpread does too: a pod
+// keeps out of a domain where that nominee would have to evict it.
 type Constraints struct {
 	// NodeAffinity admits the nodes that match one of its terms; without terms, all nodes.
 	NodeAffinity []NodeSelectorTerm
