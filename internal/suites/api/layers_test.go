@@ -24,7 +24,7 @@ var layers = []struct{ name, patterns string }{
 	{"tenants", "tenant*.go"},
 	{"one pod", "preempt.go revision*.go wait*.go"},
 	{"gangs", "gang_*.go placer*.go wait_gang.go"},
-	{"entry points", "doc.go ownrules.go unpublished.go preempt_*.go explain.go cluster_commit.go schedule*.go"},
+	{"entry points", "doc.go unpublished.go preempt_*.go explain.go cluster_commit.go schedule*.go"},
 }
 
 // layerOf returns the index of a file's layer, or -1.
