@@ -210,3 +210,23 @@ func TestAGangTakesTheZoneWhoseNodesWithoutGPUsHaveRoom(t *testing.T) {
 		t.Errorf("it runs on %v, want spare", s.nodesOf(etl...))
 	}
 }
+
+// This is the example of docs/scheduling.md.
+func TestOnlyACloneForetellsTheNodeOfSchedule(t *testing.T) {
+	s, etl := mixedPlatform(t, 1), withCores(8, sized(0, "etl", 0, ""))
+	r, err := new(preemption.Evaluator).Preempt(t.Context(), s.Cluster, etl)
+	if s.must(err); r.Node.Name != "gpu0" {
+		t.Errorf("an Evaluator answers %s, want the first node", r.Node.Name)
+	}
+	s.add(etl)
+	for _, c := range []*preemption.Cluster{s.Clone(), s.Cluster} {
+		var steps []string
+		for d, err := range c.Schedule(t.Context(), noon, nil) {
+			s.must(err)
+			steps = append(steps, describe(d)...)
+		}
+		if !slices.Equal(steps, []string{"etl on plain0"}) {
+			t.Errorf("Schedule decides %q, want the node without GPUs", steps)
+		}
+	}
+}
