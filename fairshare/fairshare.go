@@ -1,6 +1,6 @@
 // Package fairshare divides a cluster's capacity between queues by weight. The shares are
 // guarantees for [preemption.Cluster.SetQueue], so a queue below its share reclaims from those
-// above theirs. docs/fairshare.md has an example and the limits.
+// above theirs. fairshare/README.md has an example and the limits.
 package fairshare
 
 import (

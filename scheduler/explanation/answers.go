@@ -90,7 +90,7 @@ const (
 
 // A Finding is one thing to mend, or to know.
 type Finding struct {
-	// ID names the kind of finding; docs/kubectl.md lists them.
+	// ID names the kind of finding; scheduler/cmd/kubectl-preemption/README.md lists them.
 	ID       string `json:"id"`
 	Severity string `json:"severity"`
 	// Problem says what was found, Why why it matters, Fix what to do.

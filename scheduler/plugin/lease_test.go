@@ -17,7 +17,7 @@ import (
 // A scheduler that wins the default scheduler's lease has to serve its pods, or nobody schedules them.
 func TestNoConfigurationTakesTheDefaultLease(t *testing.T) {
 	shown := shownConfigurations(t)
-	if len(shown["docs/scheduler-plugin.md"]) == 0 || len(shown["scheduler/examples/postfilter/config.yaml"]) == 0 {
+	if len(shown["scheduler/plugin/README.md"]) == 0 || len(shown["scheduler/examples/postfilter/config.yaml"]) == 0 {
 		t.Fatalf("the search has missed a configuration, and found only %v", shown)
 	}
 	for file, texts := range shown {

@@ -147,7 +147,7 @@ func (b block) withJobsGone(set int, top int32, mostInRack int) table {
 	return all
 }
 
-// With queues the default planner decides, and without them BestPlacement. docs/performance.md has the figures.
+// With queues the default planner decides, and without them BestPlacement. BENCHMARKS.md has the figures.
 func TestSlicesAgainstTheOptimum(t *testing.T) {
 	t.Parallel()
 	cases, optimal, excess := size.Of(8, 60), 0, 0.0

@@ -160,7 +160,7 @@ func TestSlowRefusalsLeaveTimeForConditions(t *testing.T) {
 	})
 }
 
-// docs/evaluator.md states this price.
+// kube/writing-a-scheduler.md states this price.
 func TestConditionsShareTheRequestsWithABurstOfBindings(t *testing.T) {
 	for bindings, want := range map[int]time.Duration{0: 9 * time.Second, 1000: 17 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {

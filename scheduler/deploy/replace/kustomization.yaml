@@ -1,5 +1,5 @@
 # The scheduler in the default scheduler's place. It stands by until you stop that one: see
-# docs/scheduler-operations.md. The image is named in the base.
+# scheduler/deploy/README.md. The image is named in the base.
 #
 #   kubectl apply -k scheduler/deploy/replace
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,5 +1,5 @@
 # For clusters whose default scheduler cannot be stopped: new pods outside kube-system are routed
-# to this scheduler. It needs Kubernetes 1.36 or later: see docs/scheduler-operations.md. The image
+# to this scheduler. It needs Kubernetes 1.36 or later: see scheduler/deploy/README.md. The image
 # and config.yaml are the base's.
 #
 #   kubectl apply -k scheduler/deploy/route

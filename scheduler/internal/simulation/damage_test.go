@@ -119,7 +119,7 @@ func (d *damage) play(t *testing.T, seed uint64, profile config.KubeSchedulerPro
 	})
 }
 
-// TestOrdinaryClusters has the figures of docs/scheduler-plugin.md. A few clusters show only the largest differences,
+// TestOrdinaryClusters has the figures of scheduler/plugin/README.md. A few clusters show only the largest differences,
 // so the narrow limits need FULL_TESTS=1.
 func TestOrdinaryClusters(t *testing.T) {
 	const enough = 112

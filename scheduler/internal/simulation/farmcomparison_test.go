@@ -42,7 +42,7 @@ func playFarm(t *testing.T, seed uint64, args string, busy bool) (sum toll) {
 	return sum
 }
 
-// TestGangsInGPUClusters has the figures of docs/scheduler-plugin.md. A few clusters show only the largest differences,
+// TestGangsInGPUClusters has the figures of scheduler/plugin/README.md. A few clusters show only the largest differences,
 // so the narrow limits need FULL_TESTS=1.
 func TestGangsInGPUClusters(t *testing.T) {
 	for name, c := range map[string]struct {

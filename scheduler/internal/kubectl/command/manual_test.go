@@ -66,7 +66,7 @@ func TestManualExample(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if diff := cmp.Diff(string(manual), string(fresh)); diff != "" {
-		t.Errorf("docs/kubectl.md is stale; -update rewrites its output (-shown +printed):\n%s", diff)
+		t.Errorf("scheduler/cmd/kubectl-preemption/README.md is stale; -update rewrites its output (-shown +printed):\n%s", diff)
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 // documented are the files that describe the output.
 const (
 	schemaFile = schematest.File
-	docsFile   = "../../../../docs/kubectl.md"
+	docsFile   = "../../../cmd/kubectl-preemption/README.md"
 )
 
 // roots are the kinds of answers.
@@ -175,7 +175,7 @@ func TestFindingsAreDocumented(t *testing.T) {
 	}
 	for _, id := range audit.IDs() {
 		if !strings.Contains(string(docs), " `"+id+"`") {
-			t.Errorf("docs/kubectl.md does not name %s", id)
+			t.Errorf("scheduler/cmd/kubectl-preemption/README.md does not name %s", id)
 		}
 		if !strings.Contains(cases.String(), `"id": "`+id+`"`) {
 			t.Errorf("no case has %s", id)

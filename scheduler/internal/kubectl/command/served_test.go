@@ -179,7 +179,7 @@ func TestDumpCommand(t *testing.T) {
 		t.Error("a shell splits the list of types at an indented line")
 	}
 	if !strings.Contains(joined(string(readme)), asked) {
-		t.Errorf("docs/kubectl.md has another command than the help: %s", asked)
+		t.Errorf("scheduler/cmd/kubectl-preemption/README.md has another command than the help: %s", asked)
 	}
 	names := map[string]string{"PersistentVolume": "pv", "PersistentVolumeClaim": "pvc", "PodDisruptionBudget": "pdb", "PriorityClass": "priorityclasses", "RuntimeClass": "runtimeclasses", "StorageClass": "storageclasses"}
 	for kind := range paths {

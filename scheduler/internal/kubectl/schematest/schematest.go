@@ -18,7 +18,7 @@ import (
 )
 
 // File is the schema's path from a test's directory.
-const File = "../../../../docs/kubectl-output.schema.json"
+const File = "../../../cmd/kubectl-preemption/kubectl-output.schema.json"
 
 // Check fails the test if an answer breaks the schema.
 func Check(t testing.TB, answer string) {
