@@ -142,7 +142,7 @@ type freshMember struct {
 
 func (m freshMember) GetCycleState() fwk.CycleState { return m.preFilter(m) }
 
-// This is the example of docs/gangs.md. Each of 300 full nodes runs a low pod that the gang's spread counts, and a lower
+// Each of 300 full nodes runs a low pod that the gang's spread counts, and a lower
 // one that it does not. Three victims would do, but the scheduler's method evicts half of the counted pods.
 func TestSpreadGangEvictsAsManyAsUpstream(t *testing.T) {
 	c := generate.ConstrainedGang(1) // for the gang's group and priority

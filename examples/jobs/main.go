@@ -1,7 +1,7 @@
 // Jobs chooses victims for a scheduler that has its own placement and queue. It evicts jobs whole, for single tasks
 // and for gangs. The decision is in preempt.go, and dryrun.go stands for your placement.
 //
-// docs/four-functions.md has the steps before and after a decision. To start a new scheduler, copy
+// README.md has the steps before and after a decision. To start a new scheduler, copy
 // examples/jobqueue instead, which takes them all.
 package main
 

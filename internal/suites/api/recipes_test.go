@@ -7,7 +7,7 @@ import (
 	"example.com/preemption"
 )
 
-// The recipe of docs/filters.md for extended resources that are DRA devices, step by step.
+// The recipe of kube/writing-a-scheduler.md for extended resources that are DRA devices, step by step.
 func TestRecipeForDRADevices(t *testing.T) {
 	const gpu = "nvidia.com/gpu"
 	allCPUs, theGPU := preemption.Resources{preemption.CPU: 4000}, preemption.Resources{gpu: 1}

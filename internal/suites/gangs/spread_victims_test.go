@@ -36,7 +36,7 @@ func (s spreadScene) build() *smallCase {
 	return x
 }
 
-// manualsSpreadScene is the example of docs/gangs.md. The 1.37 judge shows that kube-scheduler evicts 152 pods there.
+// The 1.37 judge shows that kube-scheduler evicts 152 pods in this scene.
 var manualsSpreadScene = spreadScene{nodes: 300, labelledPerNode: 1, members: 3, topologyKey: "zone"}
 
 func TestSpreadOverLowerPodsCostsOneVictimForEachMember(t *testing.T) {

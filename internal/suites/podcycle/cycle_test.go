@@ -36,14 +36,14 @@ func TestAnEvaluatorFollowsTheWholeCycle(t *testing.T) {
 }
 
 func TestEachDeviationIsInTheManual(t *testing.T) {
-	page, err := os.ReadFile(root + "docs/compatibility.md")
+	page, err := os.ReadFile(root + "conformance/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, table, _ := strings.Cut(string(page), "\n## Deviations\n")
 	for _, d := range podcycle.Deviations {
 		if !strings.Contains(table, "\n| "+d.Row+" |") {
-			t.Errorf("the table of deviations in docs/compatibility.md has no row %q", d.Row)
+			t.Errorf("the table of deviations in conformance/README.md has no row %q", d.Row)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 // A Route is one of the library's ways to decide for a pod.
 type Route func(context.Context, *preemption.Cluster, *preemption.Pod) (*preemption.Result, error)
 
-// A Deviation is a row of the table in docs/compatibility.md.
+// A Deviation is a row of the table in conformance/README.md.
 type Deviation struct {
 	Row string // its first cell
 	// undo gives a cluster what kube-scheduler sees. If the row is the cause of a difference, the library then agrees.
