@@ -159,7 +159,7 @@ func TestWhoTakesTheNodeOfAGuaranteedJob(t *testing.T) {
 	}
 }
 
-// This is the example of docs/relocation.md: a moved borrower can lose its new place, and the job still starts.
+// This is the example of README.md: a moved borrower can lose its new place, and the job still starts.
 func TestGuaranteeTakesTheNewPlaceOfABorrower(t *testing.T) {
 	s := twoHalves()
 	s.Queues = []queue{{Name: "research", Guarantee: 8}, {Name: "ads", Guarantee: 8}, {Name: "guests"}}

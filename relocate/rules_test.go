@@ -18,7 +18,7 @@ func nodes(names string) (list []node) {
 	return list
 }
 
-// twoHalves is the first example of docs/relocation.md: the pod p has to leave a1 for a job of 8 GPUs.
+// twoHalves is the first example of README.md: the pod p has to leave a1 for a job of 8 GPUs.
 func twoHalves() *scene {
 	return &scene{
 		Nodes: nodes("a1 b1"),
