@@ -95,14 +95,15 @@ func TestTheImportAgreesWithKube(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s, err := situation.Import(dump)
 			check(t, err)
-			got, pending, err := s.State()
+			got, err := s.State()
 			check(t, err)
+			pending := got.Pods[len(s.Pods):]
 			want := stateByKube(t, dump, got.Release)
 			hasNoteOn := func(word string) bool {
 				return slices.ContainsFunc(s.Notes, func(note string) bool { return strings.Contains(note, word) })
 			}
 			for _, p := range want.Pods {
-				i := slices.IndexFunc(slices.Concat(got.Pods, pending), func(q *preemption.Pod) bool { return q.Name == p.Name || q.Name == p.Namespace+"."+p.Name })
+				i := slices.IndexFunc(got.Pods, func(q *preemption.Pod) bool { return q.Name == p.Name || q.Name == p.Namespace+"."+p.Name })
 				if hasNoteOn("pod "+p.Name) || hasNoteOn("."+p.Name) {
 					continue
 				}
@@ -110,7 +111,7 @@ func TestTheImportAgreesWithKube(t *testing.T) {
 					t.Fatalf("%s is missing", p)
 				}
 				pods++
-				if q := slices.Concat(got.Pods, pending)[i]; describe(q) != describe(p) {
+				if q := got.Pods[i]; describe(q) != describe(p) {
 					t.Errorf("%s is read as %s, but by kube as %s", p, describe(q), describe(p))
 				}
 			}
@@ -138,17 +139,15 @@ func compareDecisions(t *testing.T, s *situation.Situation, state preemption.Clu
 	check(t, err)
 	decided := slices.MaxFunc(pending, func(a, b *preemption.Pod) int { return cmp.Compare(a.Priority, b.Priority) })
 	var preemptor *preemption.Pod
-	var bound []*preemption.Pod
+	var pods []*preemption.Pod
 	for _, p := range state.Pods {
 		p = p.Clone()
 		p.UID = p.Name // kube-scheduler leaves a tie to chance, and the page to the name
-		if p.NodeName != "" {
-			bound = append(bound, p)
-		} else if p.Name == lastPart(decided.Name) {
+		if pods = append(pods, p); p.NodeName == "" && p.Name == lastPart(decided.Name) {
 			preemptor = p
 		}
 	}
-	state.Pods, state.AsKubeScheduler = bound, s.Rules != situation.Library
+	state.Pods, state.AsKubeScheduler = pods, s.Rules != situation.Library
 	c, err := preemption.NewCluster(state)
 	check(t, err)
 	r, err := new(preemption.Evaluator).Preempt(t.Context(), c, preemptor)

@@ -71,15 +71,7 @@ func (d *Decision) Explain() string { return d.explain() }
 
 // Decide asks the library.
 func (s *Situation) Decide(ctx context.Context) (*Decision, error) {
-	state, pending, err := s.State()
-	if err != nil {
-		return nil, err
-	}
-	e, err := s.Evaluator()
-	if err != nil {
-		return nil, err
-	}
-	c, err := preemption.NewCluster(state)
+	c, e, pending, err := s.build()
 	if err != nil {
 		return nil, err
 	}
@@ -94,12 +86,12 @@ func (s *Situation) Decide(ctx context.Context) (*Decision, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.IdleBudgets = s.idleBudgets(state.Release)
+	d.IdleBudgets = s.idleBudgets(c.Release())
 	return d, nil
 }
 
 func (s *Situation) decidePod(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, pending []*preemption.Pod) (*Decision, error) {
-	x, err := e.Examine(ctx, c, first(pending))
+	x, err := e.Examine(ctx, c, pending[0])
 	if err != nil {
 		return nil, err
 	}
@@ -130,12 +122,6 @@ func (s *Situation) withoutSettings() *Situation {
 var errNoGangs = errors.New("kube-scheduler preempts for gangs only from 1.37 on")
 
 var errNothingPending = errors.New("nothing is pending: add a pod to find room for")
-
-// first returns the pending pod that the scheduling queue takes first: that of the
-// highest priority, of several the first.
-func first(pending []*preemption.Pod) *preemption.Pod {
-	return slices.MaxFunc(pending, func(a, b *preemption.Pod) int { return cmp.Compare(a.Priority, b.Priority) })
-}
 
 // gang returns the pending pods as a gang, and who places it.
 func (s *Situation) gang(members []*preemption.Pod) (*preemption.Gang, preemption.Planner) {
@@ -172,12 +158,12 @@ func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *
 		}
 	}
 	d.Victims = namesOf(r.Victims)
-	nodes := nodesOf(r)
+	d.Node = nodesOf(r)
 	switch r.Outcome {
 	case preemption.OutcomeFits:
-		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(members), nodes)
+		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(members), d.Node)
 	case preemption.OutcomePreempt:
-		d.Headline = fmt.Sprintf("%d of %d members get %s; %s", len(d.Assignments), len(members), nodes, d.evictions())
+		d.Headline = fmt.Sprintf("%d of %d members get %s; %s", len(d.Assignments), len(members), d.Node, d.evictions())
 	default:
 		d.Headline = "The gang gets no place: " + r.Reason
 	}
@@ -246,12 +232,13 @@ func startText(start time.Time) string {
 
 func (d *Decision) conclude(x *preemption.Examination) {
 	name := d.preemptor.Name
+	if x.Node != nil {
+		d.Node = x.Node.Name
+	}
 	switch x.Outcome {
 	case preemption.OutcomeFits:
-		d.Node = x.Node.Name
 		d.Headline = fmt.Sprintf("%s fits on %s; nothing has to go.", name, x.Node.Name)
 	case preemption.OutcomePreempt:
-		d.Node = x.Node.Name
 		d.Victims = namesOf(x.Victims)
 		d.Headline = fmt.Sprintf("%s gets %s; %s", name, x.Node.Name, d.evictions())
 		if len(x.Candidates) > 1 {

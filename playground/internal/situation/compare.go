@@ -2,7 +2,6 @@ package situation
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"example.com/preemption"
@@ -23,19 +22,17 @@ type Variant struct {
 // Compare decides under the situation's own rules, under the other ones, with each other setting, and as each release of
 // kube-scheduler would.
 func (s *Situation) Compare(ctx context.Context) ([]Variant, error) {
-	if len(s.Pending) == 0 {
-		return nil, errNothingPending
-	}
 	var variants []Variant
 	for _, other := range s.variations() {
-		v := Variant{Name: other.nameOfRules(), situation: other}
-		if slices.ContainsFunc(variants, func(earlier Variant) bool { return earlier.Name == v.Name }) {
+		name := other.nameOfRules()
+		if slices.ContainsFunc(variants, func(earlier Variant) bool { return earlier.Name == name }) {
 			continue
 		}
-		if err := v.decide(ctx); err != nil {
+		d, err := other.Decide(ctx)
+		if err != nil {
 			return nil, err
 		}
-		variants = append(variants, v)
+		variants = append(variants, Variant{name, d.Outcome, d.Node, d.Victims, d.Violations, other})
 	}
 	return variants, nil
 }
@@ -77,41 +74,4 @@ func (s *Situation) nameOfRules() string {
 		name += ", Gang's placement best"
 	}
 	return name
-}
-
-func (v *Variant) decide(ctx context.Context) error {
-	s := v.situation
-	e, err := s.Evaluator()
-	if err != nil {
-		return err
-	}
-	state, pending, err := s.State()
-	if err != nil {
-		return err
-	}
-	c, err := preemption.NewCluster(state)
-	if err != nil {
-		return err
-	}
-	if s.Gang != nil {
-		g, planner := s.gang(pending)
-		r, err := e.PreemptGroup(ctx, c, g, planner)
-		if errors.Is(err, preemption.ErrGangRelease) {
-			r, err = &preemption.GangResult{Outcome: preemption.OutcomeIneligible}, nil
-		}
-		if err != nil {
-			return err
-		}
-		v.Outcome, v.Evicted, v.Violations, v.Node = r.Outcome.String(), namesOf(r.Victims), r.Violations, nodesOf(r)
-		return nil
-	}
-	r, err := e.Preempt(ctx, c, first(pending))
-	if err != nil {
-		return err
-	}
-	v.Outcome, v.Evicted, v.Violations = r.Outcome.String(), namesOf(r.Victims), r.Violations
-	if r.Node != nil {
-		v.Node = r.Node.Name
-	}
-	return nil
 }

@@ -3,6 +3,7 @@ package situation
 import (
 	"fmt"
 	"go/format"
+	"slices"
 	"strings"
 
 	"example.com/preemption"
@@ -18,11 +19,11 @@ func (s *Situation) Program() (string, error) {
 	var b strings.Builder
 	put := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	put("package main\n")
-	put("import (")
-	for _, path := range s.imports() {
-		put("%q", path)
+	put("import (\n%q\n%q\n%q", "context", "fmt", "log")
+	if slices.ContainsFunc(s.allPods(), func(p Pod) bool { return p.Start != 0 || p.Grace != 0 }) {
+		put("%q", "time")
 	}
-	put(")\n")
+	put("\n%q\n)\n", "example.com/preemption")
 	if s.Title != "" {
 		put("// %s", strings.ReplaceAll(s.Title, "\n", " "))
 	}
@@ -32,18 +33,13 @@ func (s *Situation) Program() (string, error) {
 		put("AsKubeScheduler: true,")
 	}
 	put("Nodes: []*preemption.Node{")
-	for i := range s.Nodes {
-		n := &s.Nodes[i]
-		pods := n.Pods
-		if pods == 0 {
-			pods = defaultPods
-		}
+	for _, n := range s.Nodes {
 		put("{Name: %q, Labels: %#v, Unschedulable: %t, Allocatable: preemption.Resources{%s preemption.PodCount: %d}},",
-			n.Name, n.Labels, n.Cordoned, goAmounts(n.CPU, n.Memory, n.GPU), pods)
+			n.Name, n.Labels, n.Cordoned, goAmounts(n.CPU, n.Memory, n.GPU), n.seats())
 	}
 	put("},\nPods: []*preemption.Pod{")
-	for i := range s.Pods {
-		put("%s,", s.Pods[i].literal())
+	for _, p := range s.allPods() {
+		put("%s,", p.literal())
 	}
 	put("},")
 	if len(s.Groups) > 0 {
@@ -66,6 +62,11 @@ func (s *Situation) Program() (string, error) {
 		put("},")
 	}
 	put("})\nif err != nil {\nlog.Fatal(err)\n}\n")
+	put("var pending []*preemption.Pod\nfor _, name := range []string{")
+	for _, p := range s.queue() {
+		put("%q,", p.Name)
+	}
+	put("} {\npending = append(pending, cluster.Pod(%q, name))\n}", namespace)
 	put("evaluator := preemption.Evaluator{")
 	if s.Victims == "best" {
 		put("Victims: preemption.VictimsBest,")
@@ -77,43 +78,21 @@ func (s *Situation) Program() (string, error) {
 		put("Budgets: preemption.BudgetsRespected,")
 	}
 	put("}")
+	const explain = "if err != nil {\nlog.Fatal(err)\n}\nfmt.Print(answer.Explain())"
 	if s.Gang != nil {
-		s.askGang(put)
-	} else {
-		for i := range s.Pending {
-			put("{\nanswer, err := evaluator.Examine(context.Background(), cluster, &preemption.Pod%s)", s.Pending[i].literal())
-			put("if err != nil {\nlog.Fatal(err)\n}\nfmt.Print(answer.Explain())\n}")
+		planner := "nil"
+		if _, chosen := s.gang(nil); chosen != nil {
+			planner = fmt.Sprintf("%T{}", chosen)
 		}
+		put("gang := &preemption.Gang{Namespace: %q, Name: %q, Priority: %d, MinCount: %d, Members: pending}",
+			namespace, s.Gang.Name, s.Gang.Priority, s.Gang.Min)
+		put("answer, err := evaluator.PreemptGroup(context.Background(), cluster, gang, %s)\n%s", planner, explain)
+	} else {
+		put("for _, pod := range pending {\nanswer, err := evaluator.Examine(context.Background(), cluster, pod)\n%s\n}", explain)
 	}
 	put("}")
 	text, err := format.Source([]byte(b.String()))
 	return string(text), err
-}
-
-func (s *Situation) imports() []string {
-	paths := []string{"context", "fmt", "log"}
-	started := false
-	for _, p := range append(append([]Pod(nil), s.Pods...), s.Pending...) {
-		started = started || p.Start != 0 || p.Grace != 0
-	}
-	if started {
-		paths = append(paths, "time")
-	}
-	return append(paths, "example.com/preemption")
-}
-
-func (s *Situation) askGang(put func(string, ...any)) {
-	put("gang := &preemption.Gang{Namespace: %q, Name: %q, Priority: %d, MinCount: %d, Members: []*preemption.Pod{",
-		namespace, s.Gang.Name, s.Gang.Priority, s.Gang.Min)
-	for _, member := range s.preemptors() {
-		put("%s,", member.literal())
-	}
-	planner := "nil"
-	if _, chosen := s.gang(nil); chosen != nil {
-		planner = fmt.Sprintf("%T{}", chosen)
-	}
-	put("}}\nanswer, err := evaluator.PreemptGroup(context.Background(), cluster, gang, %s)", planner)
-	put("if err != nil {\nlog.Fatal(err)\n}\nfmt.Print(answer.Explain())")
 }
 
 // literal is the pod without its type. Fields that are zero are left out.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -44,14 +43,10 @@ func (s *Situation) Objects() (string, error) {
 		o := object{APIVersion: "v1", Kind: "Node", Metadata: metadata{Name: n.Name, Labels: n.Labels}}
 		o.Spec.Unschedulable = n.Cordoned
 		o.Status.Allocatable = quantities(n.CPU, n.Memory, n.GPU)
-		pods := n.Pods
-		if pods == 0 {
-			pods = defaultPods
-		}
-		o.Status.Allocatable["pods"] = quantityText(fmt.Sprint(pods))
+		o.Status.Allocatable["pods"] = quantityText(fmt.Sprint(n.seats()))
 		add(o)
 	}
-	for _, p := range slices.Concat(s.Pods, s.Pending) {
+	for _, p := range s.allPods() {
 		if p.Group != "" && release.Before(preemption.Release136) {
 			rest.GroupOf[p.Name], p.Group = p.Group, ""
 		}
@@ -113,7 +108,7 @@ var systemClasses = map[int32]string{2_000_000_000: "system-cluster-critical", 2
 // preemption policy is not that of its class.
 func (s *Situation) priorityClasses() (classes []object) {
 	seen := map[string]bool{}
-	for _, p := range slices.Concat(s.Pods, s.Pending) {
+	for _, p := range s.allPods() {
 		name := p.className()
 		if seen[name] || systemClasses[p.Priority] != "" {
 			continue

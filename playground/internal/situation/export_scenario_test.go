@@ -58,7 +58,7 @@ var (
 	aroundVictims = regexp.MustCompile(`\S+\(|@[^ )]+|\)`)
 )
 
-// checkScenario runs a scenario file, and compares the answer to its last question.
+// checkScenario runs a scenario file, and compares the answer to its first question.
 func checkScenario(t rapid.TB, text, outcome string, victims []string) {
 	t.Helper()
 	file, err := scenario.Parse("exported", text)
@@ -69,7 +69,7 @@ func checkScenario(t rapid.TB, text, outcome string, victims []string) {
 	if err != nil {
 		t.Fatalf("%v in:\n%s", err, text)
 	}
-	answer := outputs[len(outputs)-1]
+	answer := strings.Join(outputs, "\n")
 	decision := decisionLine.FindStringSubmatch(answer)
 	if decision == nil || strings.Contains(answer, scenario.Disagreement) {
 		t.Fatalf("the scenario has no single decision:\n%s", file.Format(outputs))
@@ -104,6 +104,7 @@ pod plain on=a prio=0
 pod old on=a prio=0 terminating=other
 pod sick on=a prio=0 not-ready
 pod db on=a prio=0 unique
+pod web prio=0
 pdb charged allowed=1 selector=empty disrupted=old,sick
 pdb fresh allowed=0 selector=empty
 ----

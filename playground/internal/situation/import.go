@@ -35,29 +35,19 @@ func Import(text []byte) (*Situation, error) {
 	for i := range items {
 		in.add(&items[i])
 	}
-	in.orderPending()
+	// Of equal pods, the scheduling queue takes the oldest first.
+	slices.SortStableFunc(s.Pending, func(a, b Pod) int { return strings.Compare(in.created[a.Name], in.created[b.Name]) })
 	in.noteToleratedCordon(items)
 	if len(s.Nodes) == 0 {
 		in.errs = append(in.errs, errors.New("there are no nodes in it: kubectl get nodes,pods,pdb,priorityclasses -A -o json"))
 	}
-	if err := cmp.Or(errors.Join(in.errs...), s.validate()); err != nil {
+	_, _, _, refused := s.build() // A cluster that the library refuses must not replace the page's.
+	if err := cmp.Or(errors.Join(in.errs...), refused); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(s.Notes, compareNotes)
 	s.Notes = slices.Compact(s.Notes)
 	return s, nil
-}
-
-// validate returns what the library would refuse in the cluster, so that a broken import replaces nothing.
-func (s *Situation) validate() error {
-	state, pending, err := s.State()
-	if err != nil {
-		return err
-	}
-	state.Pods = append(state.Pods, pending...)
-	_, inCluster := preemption.NewCluster(state)
-	_, inSettings := s.Evaluator()
-	return errors.Join(inCluster, inSettings)
 }
 
 type importer struct {
@@ -108,19 +98,6 @@ func (in *importer) readSettings(items []object) {
 		Groups: read.Groups, Gang: read.Gang, Notes: read.Notes,
 	}
 	in.groupOf = read.GroupOf
-}
-
-// orderPending puts the oldest pod first, as the scheduling queue does.
-func (in *importer) orderPending() {
-	s := in.situation
-	slices.SortStableFunc(s.Pending, func(a, b Pod) int { return strings.Compare(in.created[a.Name], in.created[b.Name]) })
-	if len(s.Pending) < 2 || s.Gang != nil {
-		return
-	}
-	decided := slices.MaxFunc(s.Pending, func(a, b Pod) int { return cmp.Compare(a.Priority, b.Priority) })
-	if slices.ContainsFunc(s.Pending, func(p Pod) bool { return p.Nominated != "" && p.Name != decided.Name }) {
-		in.noteMayDiffer("the nominations of the other pending pods are")
-	}
 }
 
 func (in *importer) note(format string, args ...any) {

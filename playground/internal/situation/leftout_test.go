@@ -98,7 +98,7 @@ func TestNotesOfAnImport(t *testing.T) {
 			[]string{objectWith("PodDisruptionBudget", "web", "", `"selector": {"matchExpressions": [{"key": "app", "operator": "Exists"}]}`, "")},
 			"budget web is left out: the page knows selectors of labels alone",
 		},
-		"another pod is nominated":                 {[]string{low(nominated), high("")}, "the nominations of the other pending pods are" + mayDiffer},
+		"another pod is nominated":                 {[]string{low(nominated), high("")}, ""},
 		"the decided pod is nominated":             {[]string{low(""), high(nominated)}, ""},
 		"a gang's member is nominated":             {[]string{low(nominated), high(""), settingsWith(`{"release": "1.37", "gang": {"name": "job"}}`)}, ""},
 		"a whole pod is resized":                   {[]string{resized(ownRequests, `"allocatedResources": {"cpu": "2"}`)}, "the resize of pod p is" + mayDiffer},

@@ -36,18 +36,7 @@ type Frame struct {
 
 // Play simulates the situation for at most an hour.
 func (s *Situation) Play(ctx context.Context) (*Play, error) {
-	state, pending, err := s.State()
-	if err != nil {
-		return nil, err
-	}
-	e, err := s.Evaluator()
-	if err != nil {
-		return nil, err
-	}
-	if s.Gang == nil {
-		state.Pods = append(state.Pods, pending...)
-	}
-	c, err := preemption.NewCluster(state)
+	c, e, pending, err := s.build()
 	if err != nil {
 		return nil, err
 	}

@@ -134,8 +134,20 @@ func (s *Situation) Evaluator() (*preemption.Evaluator, error) {
 	return e, nil
 }
 
-// State returns the cluster, without the pending pods, and the pending pods.
-func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) {
+// build makes the one cluster that the answer, the comparison and the simulation are about. The pending pods are in it,
+// and are also returned in the order in which they are decided.
+func (s *Situation) build() (c *preemption.Cluster, e *preemption.Evaluator, pending []*preemption.Pod, err error) {
+	state, inState := s.State()
+	e, inSettings := s.Evaluator()
+	if err := errors.Join(inState, inSettings); err != nil {
+		return nil, nil, nil, err
+	}
+	c, err = preemption.NewCluster(state)
+	return c, e, state.Pods[len(s.Pods):], err
+}
+
+// State returns what the cluster is built from.
+func (s *Situation) State() (preemption.ClusterState, error) {
 	var errs []error
 	release, err := preemption.ParseRelease(s.Release)
 	errs = append(errs, err)
@@ -150,8 +162,8 @@ func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) 
 	for i := range s.Nodes {
 		state.Nodes = append(state.Nodes, s.Nodes[i].node())
 	}
-	for i := range s.Pods {
-		state.Pods = append(state.Pods, s.Pods[i].pod())
+	for _, p := range s.allPods() {
+		state.Pods = append(state.Pods, p.pod())
 	}
 	for _, g := range s.Groups {
 		mode := preemption.DisruptSingle
@@ -163,39 +175,40 @@ func (s *Situation) State() (preemption.ClusterState, []*preemption.Pod, error) 
 	for i := range s.Budgets {
 		state.DisruptionBudgets = append(state.DisruptionBudgets, s.Budgets[i].budget())
 	}
-	var pending []*preemption.Pod
-	for _, asked := range s.preemptors() {
-		p := asked.pod()
-		p.NodeName = ""
-		pending = append(pending, p)
-	}
-	return state, pending, errors.Join(errs...)
+	return state, errors.Join(errs...)
 }
 
-// preemptors returns the pending pods as they are decided. A pod's form has no field for its group, and the library refuses
-// a gang whose member has neither a group nor the gang's priority. So a pod that was added to a gang gets the gang's group.
-func (s *Situation) preemptors() []Pod {
-	pods := slices.Clone(s.Pending)
-	if s.Gang != nil { // the simulation takes the members in this order
-		slices.SortStableFunc(pods, func(a, b Pod) int { return cmp.Compare(a.Name, b.Name) })
-	}
-	if s.Gang != nil && s.Rules == Library {
-		for i := range pods {
-			pods[i].Group = cmp.Or(pods[i].Group, s.Gang.Name)
+// allPods returns the pods of the cluster, which the exports write too. A pending pod counts, because it holds room on its
+// nominated node and shows that its workload lacks a replica.
+func (s *Situation) allPods() []Pod { return slices.Concat(s.Pods, s.queue()) }
+
+// queue returns the pending pods in the order of the simulation: by priority, or by name if they are a gang.
+func (s *Situation) queue() []Pod {
+	pods := slices.SortedStableFunc(slices.Values(s.Pending), func(a, b Pod) int {
+		if s.Gang != nil {
+			return cmp.Compare(a.Name, b.Name)
+		}
+		return cmp.Compare(b.Priority, a.Priority)
+	})
+	for i := range pods {
+		p := &pods[i]
+		p.Node, p.Terminating, p.Deleted = "", false, false // It may have been dragged here from a node.
+		if s.Gang != nil && s.Rules == Library {
+			// A form has no field for the group, and the library refuses a lower member without one.
+			p.Group = cmp.Or(p.Group, s.Gang.Name)
 		}
 	}
 	return pods
 }
 
+// seats returns how many pods the node takes.
+func (n *Node) seats() int64 { return cmp.Or(n.Pods, defaultPods) }
+
 func (n *Node) node() *preemption.Node {
-	pods := n.Pods
-	if pods == 0 {
-		pods = defaultPods
-	}
 	return &preemption.Node{
 		Name: n.Name, Labels: n.Labels, Unschedulable: n.Cordoned,
 		Allocatable: preemption.Resources{
-			preemption.CPU: n.CPU, preemption.Memory: bytesOf(n.Memory), GPU: n.GPU, preemption.PodCount: pods,
+			preemption.CPU: n.CPU, preemption.Memory: bytesOf(n.Memory), GPU: n.GPU, preemption.PodCount: n.seats(),
 		},
 	}
 }
