@@ -20,7 +20,7 @@ func Presets() []Situation {
 		article("The same pod with priority 10000: six victims on one node", 10_000, 3000, false, false),
 		article("Preemption policy Never: it waits", 10_000, 3000, false, true),
 		article("Priority 100: nothing is below it", 100, 3000, false, false),
-		greedy(), budgetRace(), gang(), thrash(), chain(),
+		greedy(), budgetRace(), gang(), thrash(), chain(), keptBudget(),
 	}
 }
 
@@ -175,5 +175,17 @@ func chain() Situation {
 	s.Pending = []Pod{{
 		Name: "high", Priority: 100, CPU: 2000, Labels: map[string]string{"app": "high"}, NodeSelector: map[string]string{"zone": "1"},
 	}}
+	return s
+}
+
+// keptBudget is a node where kube-scheduler puts the large replica back first, and so evicts both small ones.
+func keptBudget() Situation {
+	s, shop := greedy(), map[string]string{"app": "shop"}
+	s.Title, s.Rules = "A PDB allows one eviction: the library keeps to it, kube-scheduler evicts two", Library
+	s.Budgets = []Budget{{Name: "shop", Labels: shop, Allowed: 1, Max: "1"}}
+	for i, cpu := range []int64{1000, 2000, 1000} {
+		p := &s.Pods[i]
+		p.Name, p.CPU, p.Labels, p.Owner = fmt.Sprint("shop-", i+1), cpu, shop, "StatefulSet/shop"
+	}
 	return s
 }
