@@ -144,7 +144,7 @@ function goTo(node) {
 
 // ---- other rules
 
-const withoutVictims = { fits: "nobody, it fits", unhelpful: "nobody, no eviction helps", ineligible: "nobody, it may not preempt", waiting: "nobody, it waits" };
+const withoutVictims = { fits: "nobody, it fits", unhelpful: "nobody, no eviction helps", ineligible: "nobody, it may not preempt", waiting: "nobody, it waits", preempt: "nobody, it waits" };
 
 // drawComparison has the situation's own rules in the first row, and marks what differs from that.
 function drawComparison() {

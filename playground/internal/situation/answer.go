@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +21,7 @@ type Answer struct {
 	Event    string   `json:"event,omitempty"` // under the situation's policy
 	Node     string   `json:"node,omitempty"`
 	Victims  []string `json:"victims,omitempty"`
-	// Violations of the chosen candidate.
+	// Violations counts the evictions that violate a PDB. A candidate has the count of the rules, which may be higher.
 	Violations int `json:"violations"`
 	// Waiting counts the other pending pods: one is decided at a time.
 	Waiting    int         `json:"waiting,omitempty"`
@@ -63,7 +64,8 @@ type Decision struct {
 	preemptor *preemption.Pod
 	moments   []moment
 	explain   func() string
-	why       string // the node was chosen
+	why       string   // the node was chosen
+	evicted   []string // the victims that are not terminating yet
 }
 
 // Explain returns the library's own explanation.
@@ -78,25 +80,20 @@ func (s *Situation) Decide(ctx context.Context) (*Decision, error) {
 	if len(pending) == 0 {
 		return nil, errNothingPending
 	}
-	decide := s.decidePod
-	if s.Gang != nil {
-		decide = s.decideGang
-	}
-	d, err := decide(ctx, e, c, pending)
-	if err != nil {
-		return nil, err
-	}
+	d := &Decision{cluster: c}
 	d.IdleBudgets = s.idleBudgets(c.Release())
-	return d, nil
-}
-
-func (s *Situation) decidePod(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, pending []*preemption.Pod) (*Decision, error) {
-	x, err := e.Examine(ctx, c, pending[0])
+	if s.Gang != nil {
+		g, planner := s.gang(pending)
+		err = d.decideGang(ctx, e, g, planner)
+	} else {
+		d.Waiting = len(pending) - 1
+		err = d.decidePod(ctx, e, pending[0])
+	}
 	if err != nil {
 		return nil, err
 	}
-	d := tell(c, x)
-	d.Waiting = len(pending) - 1
+	d.moments = append(d.moments, moment{kind: "choose"})
+	d.Stretches = append(d.Stretches, Stretch{Steps: 1, Text: "The choice"})
 	return d, nil
 }
 
@@ -137,20 +134,17 @@ func (s *Situation) gang(members []*preemption.Pod) (*preemption.Gang, preemptio
 	return g, preemption.GivenPlacement{}
 }
 
-func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *preemption.Cluster, members []*preemption.Pod) (*Decision, error) {
-	g, planner := s.gang(members)
-	r, err := e.PreemptGroup(ctx, c, g, planner)
+func (d *Decision) decideGang(ctx context.Context, e *preemption.Evaluator, g *preemption.Gang, planner preemption.Planner) error {
+	r, err := e.PreemptGroup(ctx, d.cluster, g, planner)
 	if errors.Is(err, preemption.ErrGangRelease) {
-		d := &Decision{cluster: c, explain: errNoGangs.Error}
+		d.explain = errNoGangs.Error
 		d.Outcome, d.Headline = preemption.OutcomeIneligible.String(), "The gang gets no place: "+errNoGangs.Error()+"."
-		d.choose()
-		return d, nil
+		return nil
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	d := &Decision{cluster: c, explain: r.Explain}
-	d.Outcome, d.Event, d.Violations, d.Exact = r.Outcome.String(), r.Message(), r.Violations, r.Exact
+	d.explain, d.Outcome, d.Event, d.Exact = r.Explain, r.Outcome.String(), r.Message(), r.Exact
 	d.Assignments = map[string]string{}
 	for _, x := range r.Assignments {
 		if x.Node != nil {
@@ -158,35 +152,27 @@ func (s *Situation) decideGang(ctx context.Context, e *preemption.Evaluator, c *
 		}
 	}
 	d.Victims = namesOf(r.Victims)
-	d.Node = nodesOf(r)
+	d.Node = strings.Join(slices.Compact(slices.Sorted(maps.Values(d.Assignments))), ", ")
 	switch r.Outcome {
 	case preemption.OutcomeFits:
-		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(members), d.Node)
+		d.Headline = fmt.Sprintf("%d of %d members fit on %s; nothing has to go.", len(d.Assignments), len(g.Members), d.Node)
 	case preemption.OutcomePreempt:
-		d.Headline = fmt.Sprintf("%d of %d members get %s; %s", len(d.Assignments), len(members), d.Node, d.evictions())
+		d.Headline = fmt.Sprintf("%d of %d members get %s; %s", len(d.Assignments), len(g.Members), d.Node,
+			d.evict("gang", r.Delete, r.Terminating, r.Violations))
 	default:
 		d.Headline = "The gang gets no place: " + r.Reason
 	}
-	d.choose()
-	return d, nil
+	return nil
 }
 
-// nodesOf lists the nodes that a gang's members get.
-func nodesOf(r *preemption.GangResult) string {
-	var names []string
-	for _, x := range r.Assignments {
-		if x.Node != nil {
-			names = append(names, x.Node.Name)
-		}
+// decidePod makes the answer for one pod, and the list of its steps.
+func (d *Decision) decidePod(ctx context.Context, e *preemption.Evaluator, p *preemption.Pod) error {
+	x, err := e.Examine(ctx, d.cluster, p)
+	if err != nil {
+		return err
 	}
-	slices.Sort(names)
-	return strings.Join(slices.Compact(names), ", ")
-}
-
-// tell makes the answer of an examination, and the list of its steps.
-func tell(c *preemption.Cluster, x *preemption.Examination) *Decision {
-	d := &Decision{cluster: c, preemptor: x.Preemptor, explain: x.Explain}
-	d.Outcome, d.Event, d.Violations, d.DecidedBy = x.Outcome.String(), x.Message(), x.Violations, x.DecidedBy
+	d.preemptor, d.explain = x.Preemptor, x.Explain
+	d.Outcome, d.Event, d.DecidedBy = x.Outcome.String(), x.Message(), x.DecidedBy
 	for i := range x.Nodes {
 		before := len(d.moments)
 		text := d.list(&x.Nodes[i])
@@ -196,7 +182,7 @@ func tell(c *preemption.Cluster, x *preemption.Examination) *Decision {
 		d.Candidates = append(d.Candidates, row(k, x.Node))
 	}
 	d.conclude(x)
-	return d
+	return nil
 }
 
 func row(k *preemption.Candidate, best *preemption.Node) Candidate {
@@ -240,34 +226,53 @@ func (d *Decision) conclude(x *preemption.Examination) {
 		d.Headline = fmt.Sprintf("%s fits on %s; nothing has to go.", name, x.Node.Name)
 	case preemption.OutcomePreempt:
 		d.Victims = namesOf(x.Victims)
-		d.Headline = fmt.Sprintf("%s gets %s; %s", name, x.Node.Name, d.evictions())
 		if len(x.Candidates) > 1 {
 			by := cmp.Or(x.DecidedBy, "the order of the nodes")
 			d.why = fmt.Sprintf(" Of %d nodes that can be cleared it was chosen for %s.", len(x.Candidates), by)
 		} else if x.DecidedBy != "" {
 			d.why = " That was chosen for " + x.DecidedBy + "."
 		}
+		d.Headline = fmt.Sprintf("%s gets %s; %s", name, x.Node.Name, d.evict("pod", x.Delete, x.Terminating, x.Violations))
 	case preemption.OutcomeIneligible, preemption.OutcomeWaiting:
 		d.Headline = fmt.Sprintf("%s may not preempt now: %s", name, x.Reason)
 	default:
 		d.Headline = fmt.Sprintf("Preemption does not help %s: it stays pending.", name)
 	}
-	d.choose()
 }
 
-// evictions ends the headline of a decision that has victims.
-func (d *Decision) evictions() string {
-	text := fmt.Sprintf("%s to go: %s.", have(len(d.Victims)), strings.Join(d.Victims, ", "))
+// evict records the evictions for a pod or gang, and returns the end of the headline. The rules have counted so many violations.
+func (d *Decision) evict(who string, evicted, terminating []*preemption.Pod, counted int) string {
+	d.evicted, d.Violations = podNames(evicted), d.violations(evicted)
+	text := "nothing more has to go."
+	if len(evicted) > 0 {
+		text = fmt.Sprintf("%s to go: %s.", have(len(evicted)), strings.Join(d.evicted, ", "))
+	}
 	if d.Violations > 0 {
 		text += " That violates a PDB."
+	}
+	if len(terminating) > 0 {
+		text += fmt.Sprintf(" The %s waits for %s to terminate.", who, strings.Join(podNames(terminating), ", "))
+	}
+	if counted > d.Violations {
+		d.why += fmt.Sprintf(" The rules count %s, because they also charge a PDB for pods that stay or are terminating.", plural(counted, "budget violation"))
 	}
 	return text
 }
 
-// choose makes the choice the last step.
-func (d *Decision) choose() {
-	d.moments = append(d.moments, moment{kind: "choose"})
-	d.Stretches = append(d.Stretches, Stretch{Steps: 1, Text: "The choice"})
+// violations counts the evictions that a PDB does not allow.
+func (d *Decision) violations(evicted []*preemption.Pod) int {
+	violating := map[*preemption.Pod]bool{}
+	for _, b := range d.cluster.DisruptionBudgets() {
+		left := b.Allowed
+		for _, p := range evicted {
+			if d.IdleBudgets[b.Name] == "" && b.Selector.Matches(p.Labels) && !slices.Contains(b.Disrupted, p.Name) {
+				if left--; left < 0 {
+					violating[p] = true
+				}
+			}
+		}
+	}
+	return len(violating)
 }
 
 // namesOf returns the names of the victims' pods.

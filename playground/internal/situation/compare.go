@@ -32,7 +32,7 @@ func (s *Situation) Compare(ctx context.Context) ([]Variant, error) {
 		if err != nil {
 			return nil, err
 		}
-		variants = append(variants, Variant{name, d.Outcome, d.Node, d.Victims, d.Violations, other})
+		variants = append(variants, Variant{name, d.Outcome, d.Node, d.evicted, d.Violations, other})
 	}
 	return variants, nil
 }

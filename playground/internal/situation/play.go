@@ -71,8 +71,14 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 		return nil, err
 	}
 	p := &Play{Ending: r.Ending(), Summary: summary.String()}
+	isAllowed := func(p *preemption.Pod) bool {
+		return !slices.ContainsFunc(r.Violations, func(v simulate.Violation) bool { return v.Victim.Name == p.Name })
+	}
 	for i := range r.Events {
-		p.Frames = append(p.Frames, frame(r, &r.Events[i]))
+		event := &r.Events[i]
+		// The rules may count more violations than the evictions cause.
+		event.Violations = min(event.Violations, len(slices.DeleteFunc(slices.Clone(event.Pods), isAllowed)))
+		p.Frames = append(p.Frames, frame(r, event))
 	}
 	return p, nil
 }
