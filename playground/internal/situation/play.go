@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,6 +44,13 @@ func (s *Situation) Play(ctx context.Context) (*Play, error) {
 	w := simulate.World{Cluster: c, Horizon: time.Hour, Policy: simulate.Policy{Evaluator: *e}}
 	if s.Gang != nil {
 		g, planner := s.gang(pending)
+		// The answer's minimum is one of pending members, while the simulation also counts those that run.
+		g.MinCount = cmp.Or(g.MinCount, len(pending))
+		for _, p := range s.Pods {
+			if p.Group == g.Name && !p.Terminating && !p.Deleted {
+				g.MinCount++
+			}
+		}
 		w.Gangs, w.Planner = []*preemption.Gang{g}, planner
 	} else {
 		// The answer is about the first of equal pods, and names the first node that takes it.

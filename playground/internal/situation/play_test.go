@@ -33,9 +33,6 @@ func TestPlaySaysFromWhichReleaseGangsPreempt(t *testing.T) {
 func TestPlayBeginsWithTheAnswer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := draw(t)
-		for i := range s.Pods {
-			s.Pods[i].Grace++ // without it, a terminating pod is gone before the first decision
-		}
 		for _, name := range []string{"b", "a"}[:rapid.IntRange(0, 2).Draw(t, "others")] {
 			other := draw(t).Pending[0]
 			other.Name, other.Priority = name, s.Pending[0].Priority
@@ -88,4 +85,13 @@ func TestPlayEvictsTheVictimsOfAGang(t *testing.T) {
 			t.Fatalf("the answer is %q, but the simulation evicts %q", d.Headline, evicted)
 		}
 	})
+}
+
+// With one member on a node, the others still have to be placed together.
+func TestPlayDoesNotSplitAGangThatHasARunningMember(t *testing.T) {
+	s := pair("1.37", 0)
+	s.Rules, s.Pods = Library, []Pod{{Name: "job-0", Node: "a", Priority: 9, CPU: 1000, Group: "job"}}
+	if got := checkAgreement(t, &s); got.Nodes != "" {
+		t.Errorf("two members get %s, where one fits", got.Nodes)
+	}
 }

@@ -241,6 +241,9 @@ func (p *Pod) pod() *preemption.Pod {
 	if p.Deleted {
 		q.Termination = preemption.TerminatingOther
 	}
+	if q.Termination != preemption.NotTerminating {
+		q.GracePeriod = max(q.GracePeriod, time.Second) // The answer sees the pod, so the simulation's first decision has to.
+	}
 	return q
 }
 
