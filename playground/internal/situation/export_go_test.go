@@ -5,7 +5,6 @@ import (
 	"testing"
 )
 
-// TestPresets also runs some programs, which takes a second each.
 func TestProgramSaysWhatTheSituationSays(t *testing.T) {
 	given, best, library := gang(), gang(), gang()
 	best.Gang.Best, library.Rules = true, Library
