@@ -12,7 +12,7 @@ const labelList = { class: "labels", autocapitalize: "none", spellcheck: "false"
 // field builds a labelled input. When the user has entered a text, parse returns its value or throws the reason against it,
 // and store puts that value into the situation.
 function field(title, attributes, parse, store) {
-  const input = make("input", { type: "text", ...attributes, onchange: () => {
+  const input = make("input", { type: "text", ...attributes, onkeydown: (event) => { if (event.key === "Escape") dropDraft(input); }, onchange: () => {
     if (input.value === input.shown) return;
     let value;
     try {
