@@ -14,28 +14,45 @@ let timer = 0; // of the time line while it plays
 let selected = null; // the name of a pod
 let selectedNode = null;
 let later = 0; // the timer of what can wait until the answer is on the page
-let unkept = null; // "push", "slide" or "replace" while the address does not have the situation yet
-let slid = false; // the slider has made the latest step of the history
+let keeping = 0; // the timer of the address
+let keyIsDown = false;
+let stepIsOpen = false; // the key or drag that has made the latest step of the history goes on
 let parked = []; // the nodes that the slider has taken away, each with its pods
 
 // ---- state and address
 
-// change edits the situation, which is no preset any more. Each change is a step of the browser's history.
-// The slider's moves share one step, or a single drag would push the user's cluster out of the history.
-function change(edit, how = "push") {
-  if (how !== "slide" || unkept !== "slide") keep();
-  situation.title = undefined;
-  $("preset").value = "";
-  edit(situation);
-  unkept = how;
-  refresh();
+// change edits the situation, which is no preset any more.
+function change(edit, isHeld) {
+  asStep(() => {
+    situation.title = undefined;
+    $("preset").value = "";
+    edit(situation);
+    refresh();
+  }, isHeld);
 }
 
-function load(next, how = "push") {
-  if (how === "push") keep();
-  unkept = how;
-  slid = false;
-  parked = (how === "replace" && history.state?.parked) || [];
+function load(next) {
+  asStep(() => present(next, []));
+}
+
+// asStep makes a change a step of the browser's history. The changes of a held key or a drag share one step, or they would
+// push the user's cluster out of the history. A step holds the situation itself, because the address is written later.
+function asStep(something, isHeld = keyIsDown) {
+  if (!isHeld) closeStep();
+  something();
+  if (stepIsOpen || JSON.stringify(situation) === JSON.stringify(history.state?.situation)) return;
+  history.pushState({ situation, parked }, "");
+  stepIsOpen = isHeld;
+}
+
+// closeStep writes the last of a step's changes. Browsers limit how often the history may be written.
+function closeStep() {
+  if (stepIsOpen) history.replaceState({ situation, parked }, "");
+  stepIsOpen = false;
+}
+
+function present(next, parkedNodes) {
+  parked = parkedNodes;
   document.body.classList.remove("damaged");
   situation = next;
   situation.nodes = situation.nodes || [];
@@ -72,6 +89,8 @@ function refresh() {
   draw();
   const drawn = performance.now();
   clearTimeout(later);
+  clearTimeout(keeping);
+  keeping = setTimeout(keep, 300); // Packing many pods takes a moment.
   requestAnimationFrame(() => {
     clearTimeout(later);
     later = setTimeout(() => {
@@ -79,7 +98,6 @@ function refresh() {
       document.documentElement.dataset.took = JSON.stringify(took);
       if ($("compare-part").open) drawComparison();
       if ($("play-part").open) startPlay();
-      later = setTimeout(keep, situation.pods.length > 500 ? 300 : 0); // packing many pods takes a moment
     }, 0);
   });
 }
@@ -102,15 +120,9 @@ function decide() {
   return got;
 }
 
-// keep writes the situation into the address. The history keeps the parked nodes, so that they outlast Back and a reload.
+// keep writes the situation into the address.
 function keep() {
-  const how = unkept;
-  unkept = null;
-  const address = how && attempt(() => "#" + ask("link", situation));
-  if (!address || address === location.hash) return;
-  const replaces = how === "replace" || (how === "slide" && slid);
-  history[replaces ? "replaceState" : "pushState"]({ parked }, "", address);
-  slid = how === "slide";
+  attempt(() => history.replaceState({ situation, parked }, "", "#" + ask("link", situation)));
 }
 
 function draw() {
@@ -235,7 +247,7 @@ function setCount(n) {
       for (const p of s.pods.filter((x) => x.node === like.name)) s.pods.push({ ...p, name: fresh(p.name.replace(/-?\d+$/, "") + "-"), node: name });
       s.nodes.push({ ...like, name });
     }
-  }, "slide");
+  }, true);
 }
 
 // ---- wiring
@@ -276,19 +288,27 @@ function wire() {
     event.preventDefault(); // the address holds the situation
     $("answer").focus();
   });
+  for (const type of ["keydown", "keyup", "pointerdown", "pointerup"]) {
+    addEventListener(type, (event) => {
+      if (!event.repeat) closeStep();
+      keyIsDown = type === "keydown";
+    }, { capture: true });
+  }
   addEventListener("popstate", open); // unlike hashchange, it also fires between two steps with one address
 }
 
-// open shows the situation of the address, or the first preset. For a damaged link it shows the
-// error and no decision, which could be taken for that of the link.
+// open shows the situation of the history's step, or of the address, or the first preset. For a damaged
+// link it shows the error and no decision, which could be taken for that of the link.
 function open() {
   dropDraft(document.activeElement); // or the field would enter it into the next situation when it loses the focus
+  stepIsOpen = false;
   const link = location.hash.slice(1);
+  const kept = structuredClone(history.state);
   try {
-    load(link ? ask("open", link) : structuredClone(presets[0]), "replace");
+    present(kept?.situation ?? (link ? ask("open", link) : structuredClone(presets[0])), kept?.parked ?? []);
   } catch (error) {
     stop();
-    unkept = null; // the address stays, to be mended
+    clearTimeout(keeping); // The address stays, to be mended.
     document.body.classList.add("damaged");
     $("preset").value = "";
     fail(new Error(`${error.message}. Check that the whole address was copied, or choose a situation.`));
