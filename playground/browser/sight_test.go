@@ -10,6 +10,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"example.com/preemption/playground/internal/situation"
 )
 
 // These tests are about what the user has to see.
@@ -71,4 +73,36 @@ func TestThePageSaysThatItIsLoadingOrHasFailed(t *testing.T) {
 	giveUp()
 	b.do(t, until(`$("error").textContent.startsWith("The library could not be loaded")`))
 	b.want(t, inSight("error"), `!$("loading").checkVisibility()`)
+}
+
+func TestBothAnswersStayInSightOfAnEdit(t *testing.T) {
+	b := open(t, "")
+	b.do(t, chromedp.EmulateViewport(1280, 800))
+	b.set(t, "#preset", "1")
+	b.click(t, `[data-pod="web-1"]`)
+	for _, field := range []string{"#imported", `[data-budget="allowed"]`, `[data-field="priority"]`, "#count"} {
+		b.do(t, chromedp.Focus(chromedp.CSS(field)))
+		b.want(t, inSight("answers"), "document.activeElement.getBoundingClientRect().top >= $('answers').getBoundingClientRect().bottom")
+	}
+}
+
+func TestATooltipNamesWhatNoFormHas(t *testing.T) {
+	b, s := open(t, ""), situation.Presets()[10]
+	s.Pods[0].NotReady, s.Pods[1].Unique, s.Pending[0].Nominated = true, true, "node-1"
+	b.show(t, &s)
+	for selector, want := range map[string]string{
+		`[data-pod="high"]`: "only for nodes with zone=1, nominated to node-1", `[data-node="node-1"] h4 button`: "zone=1",
+		`[data-pod="mid"]`: "not ready", `[data-pod="low"]`: "unique",
+	} {
+		b.want(t, fmt.Sprintf("document.querySelector(%q).title.includes(%q)", selector, want))
+	}
+}
+
+func TestLongNamesHideNeitherTheDecidingColumnNorTheEvents(t *testing.T) {
+	b, s := open(t, ""), withLongNames(situation.Presets()[1])
+	b.show(t, &s)
+	b.do(t, chromedp.EmulateViewport(1280, 800))
+	b.unfold(t, "play-part")
+	b.want(t, `document.querySelector("#candidates .deciding").getBoundingClientRect().right <= $("candidates").getBoundingClientRect().right`,
+		`$("frames").children[1].getBoundingClientRect().top > $("frames").children[0].getBoundingClientRect().bottom`)
 }

@@ -81,7 +81,7 @@ function buildNode(n) {
   const room = make("div", { class: "room" });
   const actions = [make("button", { type: "button", "data-add": "" }, "+ pod")];
   if (n.name) actions.push(make("button", { type: "button", "data-cordon": "" }));
-  const title = make("h4", {}, n.name ? make("button", { type: "button", "data-choose-node": "", title: "Change the node" }) : n.title);
+  const title = make("h4", {}, n.name ? make("button", { type: "button", "data-choose-node": "" }) : n.title);
   return make("div", { "data-node": n.name }, title, make("div", { class: "stack" }, room), make("div", { class: "actions" }, ...actions));
 }
 
@@ -100,7 +100,8 @@ function drawNode(element, n, drawing) {
   if (n.name) {
     const used = pods.filter((d) => !d.state.includes("gone")).reduce((sum, d) => sum + (d.pod[resource] || 0), 0);
     set(stack.lastElementChild, { text: `${amountText(resource, (n[resource] || 0) - used)} free` });
-    set(title.firstElementChild, { text: n.name + (n.cordoned ? " (cordoned)" : ""), "aria-pressed": String(n.name === selectedNode) });
+    set(title.firstElementChild, { text: n.name + (n.cordoned ? " (cordoned)" : ""), "aria-pressed": String(n.name === selectedNode),
+      title: `Change the node. Its labels: ${labelsText(n.labels) || "none"}` });
     set(actions.lastElementChild, { text: n.cordoned ? "uncordon" : "cordon", "aria-label": `${n.cordoned ? "Uncordon" : "Cordon"} ${n.name}` });
   }
   set(actions.firstElementChild, { "aria-label": n.name ? `Add a pod to ${n.name}` : "Add a pending pod" });
@@ -127,6 +128,10 @@ function drawPod(bar, { pod, state }, full, pixels, entry, { resource, palette }
   const budgets = (situation.budgets || []).filter((b) => covers(b, pod));
   let words = `${pod.name}, priority ${pod.priority}, ${amountText(resource, pod[resource] || 0)} ${resource}`;
   words += pod.owner ? `, owned by ${pod.owner}` : ", without an owner";
+  if (labelsText(pod.nodeSelector)) words += `, only for nodes with ${labelsText(pod.nodeSelector)}`;
+  if (pod.nominated) words += `, nominated to ${pod.nominated}`;
+  if (pod.notReady) words += ", not ready";
+  if (pod.unique) words += ", unique";
   for (const b of budgets) words += `, under budget ${b.name}`;
   for (const s of state) words += `, ${stateWords[s]}`;
   set(bar, {
