@@ -106,3 +106,24 @@ func TestLongNamesHideNeitherTheDecidingColumnNorTheEvents(t *testing.T) {
 	b.want(t, `document.querySelector("#candidates .deciding").getBoundingClientRect().right <= $("candidates").getBoundingClientRect().right`,
 		`$("frames").children[1].getBoundingClientRect().top > $("frames").children[0].getBoundingClientRect().bottom`)
 }
+
+func TestANumberThatThePageCannotHoldIsNotImported(t *testing.T) {
+	const most = "9223372036854775807"
+	b := open(t, "")
+	before := b.address(t)
+	node := func(allocatable string) string { return strings.Replace(dump, `"cpu": 1`, allocatable, 1) }
+	pod := func(spec string) string { return strings.Replace(dump, `"web"}`, `"web"}, "spec": {`+spec+"}", 1) }
+	for text, want := range map[string]string{
+		node(`"cpu": "` + most + `m"`): "node a: cpu",
+		node(`"pods": "` + most + `"`): "node a: pods",
+		pod(`"containers": [{"resources": {"limits": {"nvidia.com/gpu": "7Ei"}}}]`): "web: nvidia.com/gpu",
+		pod(`"terminationGracePeriodSeconds": ` + most):                             "web: terminationGracePeriodSeconds",
+	} {
+		b.paste(t, text)
+		var refusal string
+		b.eval(t, "$('refusal')?.textContent ?? ''", &refusal)
+		if !strings.Contains(refusal, want) || !strings.Contains(refusal, "more than the page can count") || b.address(t) != before {
+			t.Errorf("%s: the refusal is %q, and the error %q", want, refusal, b.text(t, "error"))
+		}
+	}
+}

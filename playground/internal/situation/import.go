@@ -214,7 +214,9 @@ func (in *importer) pod(o *object) {
 	}
 	p.Priority, p.Never = in.priorityOf(o)
 	if g := o.Spec.TerminationGracePeriodSeconds; g != nil {
-		p.Grace = max(*g, 0)
+		if p.Grace = max(*g, 0); p.Grace > mostExact {
+			in.fail(o, fmt.Errorf("terminationGracePeriodSeconds: %w", tooMuch(*g)))
+		}
 	}
 	if g := o.Spec.SchedulingGroup; g != nil {
 		p.Group = in.inNamespaceOf(o, g.PodGroupName)

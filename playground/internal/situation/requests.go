@@ -92,6 +92,9 @@ func (r resources) read() (n need, other []string, err error) {
 				other = append(other, key)
 			}
 		}
+		if max(n.cpu, n.gpu, n.pods) > mostExact {
+			err = tooMuch(r[key])
+		}
 		if err != nil {
 			return n, other, fmt.Errorf("%s: %w", key, err)
 		}
@@ -126,7 +129,14 @@ func quantity(s string, times int64) (int64, error) {
 	up := new(big.Int).Add(v.Num(), new(big.Int).Sub(v.Denom(), big.NewInt(1)))
 	up.Quo(up, v.Denom())
 	if !up.IsInt64() {
-		return 0, fmt.Errorf("%q is more than the page can count", s)
+		return 0, tooMuch(s)
 	}
 	return up.Int64(), nil
+}
+
+// mostExact is the largest whole number that the page's JavaScript is sure to keep as it is.
+const mostExact = 1 << 53
+
+func tooMuch(amount any) error {
+	return fmt.Errorf("%v is more than the page can count: lower it", amount)
 }
