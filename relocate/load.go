@@ -6,12 +6,9 @@ import (
 	"slices"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/internal/waiting"
 )
-
-// rules are those of the library that have no exported name. They hold no state.
-var rules = unpublished.Of(new(preemption.Cluster))
 
 // newDraft returns a draft in which nothing has moved and no member has a place yet.
 func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemption.Gang) (*draft, error) {
@@ -34,7 +31,7 @@ func newDraft(ctx context.Context, m *Mover, c *preemption.Cluster, g *preemptio
 	if err := d.addJob(g); err != nil || d.job.nominated {
 		return d, err
 	}
-	isStuck := rules.StuckPods(c)
+	isStuck := library.Rules.StuckPods(c)
 	for _, s := range d.sites {
 		if d.failed() {
 			return nil, d.err

@@ -1,7 +1,5 @@
-// Package unpublished lets the project's other packages call rules of the library that have no exported name. The library
-// imports this package, so it cannot name the library's types. Type inference supplies them, and the compiler checks each call:
-//
-//	isStuck := unpublished.Of(cluster).StuckPods(cluster)
+// Package unpublished hands the library's back doors to the package library. The root imports this package, so it cannot name
+// the root's types. Type inference supplies them, and the compiler checks each call.
 package unpublished
 
 // A Door is embedded in a type of the library, under a name that is not exported. It takes no memory. Rules is an empty

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/library"
 )
 
 // What is learnt about the nodes of one pod serves for another with the same node rules, so no difference may be missed.
@@ -38,7 +38,7 @@ func TestWhichChangesKeepThePodsNodeRules(t *testing.T) {
 			p.Constraints.PodAntiAffinity = []preemption.PodAffinityTerm{{TopologyKey: "rack"}}
 		}, true},
 	} {
-		changed, rules := base.Clone(), unpublished.Of(new(preemption.Cluster))
+		changed, rules := base.Clone(), library.Rules
 		test.change(changed, &changed.Constraints.NodeAffinity[0])
 		if rules.SameNodeRules(base, changed) != test.want || rules.SameNodeRules(changed, base) != test.want {
 			t.Errorf("with %s, want the same node rules: %t", name, test.want)

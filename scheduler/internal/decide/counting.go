@@ -12,7 +12,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/ownrules"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/internal/waiting"
 	"example.com/preemption/kube"
 )
@@ -38,7 +38,7 @@ func (a *attempt) mayCount() bool {
 // countNominees asks the library whom it will count.
 func (a *attempt) countNominees(preemptor *preemption.Pod) error {
 	e, c := preemption.Evaluator{}, a.state.cluster
-	ownrules.Set(&e, a.mayCount())
+	library.Rules.SetOwnRules(&e, a.mayCount())
 	a.counted = e.CountedNominees(a.ctx, c, preemptor)
 	own := a.turn.nominatedNode(a.decision.Pod)
 	if len(a.counted) == 0 || len(c.NominatedTo(own)) == 0 {

@@ -14,9 +14,8 @@ import (
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 	upstream "k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 
-	"example.com/preemption"
 	"example.com/preemption/internal/evictedfor"
-	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/kube/stable/ledger"
 )
 
@@ -159,5 +158,5 @@ func (g *guard) readDecisions(members []*v1.Pod) (stuckVictim *v1.Pod, areUsedUp
 func (d *Decider) sharesDecisions(pod, with *v1.Pod) bool {
 	p, _ := d.state.convert(pod) // one that is invalid is no sibling
 	other, _ := d.state.convert(with)
-	return p != nil && other != nil && unpublished.Of(new(preemption.Cluster)).SharesDecisions(p, other)
+	return p != nil && other != nil && library.Rules.SharesDecisions(p, other)
 }

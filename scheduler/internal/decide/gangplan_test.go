@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/ownrules"
+	"example.com/preemption/internal/library"
 )
 
 // The first plan takes the only pod of checkout down, and the search that would spare it is slow. The deadline ends that search, and
@@ -32,7 +32,7 @@ func TestAGangsPlanEndsAtItsDeadline(t *testing.T) {
 	planWithin := func(limit time.Duration) (victim string, took time.Duration) {
 		synctest.Test(t, func(t *testing.T) {
 			planner := GangPlanner{Cluster: cluster}
-			ownrules.Set(&planner.Evaluator, true)
+			library.Rules.SetOwnRules(&planner.Evaluator, true)
 			restrict(&planner.Evaluator, func(*preemption.Victim) bool {
 				time.Sleep(time.Second)
 				return true

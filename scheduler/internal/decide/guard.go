@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/ownrules"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/internal/redact"
 	"example.com/preemption/kube"
 	"example.com/preemption/kube/stable/ledger"
@@ -137,7 +137,7 @@ func (g *guard) victimPolicy() preemption.VictimPolicy {
 
 // setOwnRules has an evaluator decide by the library's own rules.
 func (g *guard) setOwnRules(e *preemption.Evaluator) {
-	ownrules.Set(e, true)
+	library.Rules.SetOwnRules(e, true)
 	e.Budgets, e.RecentVictims = g.budgetPolicy, g.d.siblings.recent.list()
 }
 

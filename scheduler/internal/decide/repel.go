@@ -12,7 +12,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/scheduler/internal/statustext"
 )
 
@@ -116,7 +116,7 @@ func (s *state) closedTo(objects []*v1.Pod) (_ map[types.UID]closedDomains, err 
 	if err := s.follow(objects[0].UID); err != nil {
 		return nil, err
 	}
-	all, err := unpublished.Of(s.cluster).ClosedDomains(s.cluster, pods)
+	all, err := library.Rules.ClosedDomains(s.cluster, pods)
 	byPod := map[types.UID]closedDomains{}
 	for i, domains := range all {
 		if len(domains) > 0 {

@@ -9,7 +9,7 @@ import (
 	fwk "k8s.io/kube-scheduler/framework"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/unpublished"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/kube"
 	"example.com/preemption/scheduler/internal/statustext"
 )
@@ -21,7 +21,7 @@ import (
 func (g *guard) awaitedOldPodsOf(members ...*preemption.Pod) func(*preemption.Pod) bool {
 	c := g.d.state.cluster
 	dueAt := func(p *preemption.Pod) time.Time { return g.d.deletions.dueAt(kube.PodOf(p), g.now) }
-	return unpublished.Of(c).AwaitedOldPodsOf(c, members, dueAt, g.now)
+	return library.Rules.AwaitedOldPodsOf(c, members, dueAt, g.now)
 }
 
 // awaitOldPods only nominates a group, if the profile confirms that it fits once those pods are gone.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"example.com/preemption"
-	"example.com/preemption/internal/ownrules"
+	"example.com/preemption/internal/library"
 	"example.com/preemption/scheduler/internal/kubectl/situation"
 	"example.com/preemption/simulate"
 )
@@ -14,7 +14,7 @@ import (
 
 func withoutSparing(e preemption.Evaluator) *preemption.Evaluator {
 	e.Contrast = false
-	return new(ownrules.WithoutSparing(e))
+	return new(library.Rules.WithoutSparing(e))
 }
 
 // spares reports whether a decision would have had other victims without the rule.
