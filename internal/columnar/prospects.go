@@ -55,15 +55,6 @@ func codeOf(amount int64) uint16 {
 	return uint16(shift<<9 + int(amount>>shift))
 }
 
-// mostOf returns the largest amount with a code.
-func mostOf(code uint16) int64 {
-	if code < 1<<10 {
-		return int64(code)
-	}
-	shift := code>>9 - 1
-	return int64(code&(1<<9-1)|1<<9)<<shift + (1<<shift - 1)
-}
-
 // placeOfCode returns in which word the code of a lane is, and from which bit on.
 func placeOfCode(lane int) (word, shift uint) {
 	return uint(lane) % codeWords, uint(lane) % blockSize / codeWords * codeBits

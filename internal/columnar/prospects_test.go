@@ -16,9 +16,6 @@ func TestCodesAreInOrder(t *testing.T) {
 		if codeOf(a) > codeOf(b) || codeOf(a) == codeOf(b) && b-a > a/512 {
 			t.Fatalf("codes of %d and %d are %d and %d", a, b, codeOf(a), codeOf(b))
 		}
-		if most := mostOf(codeOf(a)); most < a || codeOf(most) != codeOf(a) || most < math.MaxInt64 && codeOf(most+1) == codeOf(a) {
-			t.Fatalf("the largest with the code of %d is %d, want the last of that code", a, most)
-		}
 	}
 	for amount, want := range map[int64]uint16{math.MinInt64: 0, -1: 0, 0: 0, 1: 1, 1023: 1023, 1024: 1024, 1025: 1024, 1026: 1025} {
 		if got := codeOf(amount); got != want {
