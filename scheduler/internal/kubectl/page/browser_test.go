@@ -55,7 +55,7 @@ func TestBrowser(t *testing.T) {
 			"preemption clears node node-c: 2 victims", "kube-system/logs-node-c", "fewest budget violations", "(decides)",
 			"node-c (chosen)", "taint gpu=only:NoSchedule", "can-evict logs-node-c",
 		},
-		"state-stuck.html":   {"Preemption is under way on node n2", "overdue 3h", "example.com/backup"},
+		"state-stuck.html":   {"Preemption is under way on node n2", "overdue 179m", "example.com/backup"},
 		"state-no-help.html": {"preemption does not help", "What to try", "add a node of another kind"},
 	} {
 		t.Run(name, func(t *testing.T) {
