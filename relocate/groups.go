@@ -39,7 +39,10 @@ func groupsOf(state preemption.ClusterState) map[name]*group {
 	for _, spec := range state.PodGroups {
 		g := &group{critical: spec.Priority >= waiting.CriticalPriority}
 		if spec.DisruptionMode == preemption.DisruptAll {
-			g.unit, g.within = &unit{minimum: spec.MinCount}, spec.Within
+			g.unit = &unit{minimum: spec.MinCount}
+			if !state.AsKubeScheduler || !state.Release.Before(preemption.Release137) { // Earlier releases know no gangs.
+				g.within = spec.Within
+			}
 		}
 		above := composites[name{spec.Namespace, spec.Parent}]
 		for level := 0; level < groupLevels && above != nil; level++ {
