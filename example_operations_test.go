@@ -20,6 +20,7 @@ func threeTeamNodes() (cluster *preemption.Cluster, now time.Time) {
 	}
 	for i, task := range []*preemption.Pod{teamTask("ads", "rank"), teamTask("lab", "train"), teamTask("lab", "tune")} {
 		task.NodeName, task.Start = string(rune('a'+i)), now.Add(time.Duration(i-3)*time.Hour)
+		task.Arrived = task.Start
 		check(cluster.AddNode(&preemption.Node{Name: task.NodeName, Allocatable: task.Requests}))
 		check(cluster.AddPod(task))
 	}
@@ -33,10 +34,10 @@ func teamTask(team, name string) *preemption.Pod {
 	}
 }
 
-// nextRunOf returns the pending pod that replaces a running one.
+// nextRunOf returns the pending pod that replaces a running one. It keeps its turn.
 func nextRunOf(old *preemption.Pod) *preemption.Pod {
 	next := teamTask(old.Queue, old.Name+"-2")
-	next.Owner = old.Owner
+	next.Owner, next.Arrived = old.Owner, old.Arrived
 	return next
 }
 
@@ -70,9 +71,12 @@ func scheduleForAnHour(cluster *preemption.Cluster, start time.Time) {
 }
 
 // To drain a node, stop each of its pods before you add the replacement. A terminating pod uses no quota, so the
-// replacement can reclaim a node from a team that borrows.
+// replacement can reclaim a node from a team that borrows. It goes before index, which has arrived after the old pod.
 func ExampleCluster_Schedule_drain() {
 	cluster, now := threeTeamNodes()
+	index := teamTask("ads", "index")
+	index.Arrived = now.Add(-time.Minute)
+	check(cluster.AddPod(index))
 
 	node := *cluster.Node("a")
 	node.Unschedulable = true
@@ -90,6 +94,7 @@ func ExampleCluster_Schedule_drain() {
 	// minute 1: rank has left a
 	// minute 1: tune has left c
 	// minute 1: start rank-2 on c
+	// minute 60: index is pending, because its team's guarantee does not cover it, so it cannot reclaim room: queue ads is guaranteed 8 gpu and uses 8, and it requests 8
 }
 
 // Among teams, a drain hangs if it keeps the old pod until the replacement runs. The two together exceed the team's
