@@ -26,7 +26,9 @@ func TestWhenAWaitForAHangingPodEnds(t *testing.T) {
 		"it is the cheapest victim, and due soon":       {dueIn: 50 * s, hasWaited: time.Hour, evictsAfter: 61 * s},
 		"among teams even a higher one is the cheapest": {priority: 50, dueIn: 5 * s, amongTeams: true, evictsAfter: 71 * s},
 
-		"it is another preemptor's victim": {dueIn: 5 * s, isVictim: true, evictsAfter: 126 * s},
+		"it is another preemptor's victim":          {dueIn: 5 * s, isVictim: true, evictsAfter: 126 * s},
+		"it is such a victim, but not the cheapest": {priority: 5, dueIn: 5 * s, isVictim: true, evictsAfter: 126 * s},
+		"it is such a victim, of a higher priority": {priority: 50, dueIn: 5 * s, isVictim: true, evictsAfter: 16 * s},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hanging, urgent := deleted(pod("hanging", test.priority, "n0"), noon.Add(test.dueIn)), pod("urgent", 10, "")
