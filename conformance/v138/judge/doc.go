@@ -1,4 +1,4 @@
-// Package judge answers golden cases with the code of kube-scheduler v1.38.0-rc.0.
+// Package judge answers golden cases with the code of kube-scheduler v1.38.0.
 //
 // It decides nothing itself. It builds the cluster of a case in the scheduler's
 // own cache, lets the scheduling framework run the scheduler's own Filter

@@ -1,4 +1,4 @@
-// Regenerate rewrites the answers of kube-scheduler v1.38.0-rc.0 in a folder of golden
+// Regenerate rewrites the answers of kube-scheduler v1.38.0 in a folder of golden
 // files, and leaves those of other releases as they are:
 //
 //	go run ./cmd/regenerate -in ../../testdata/golden -out ../../testdata/golden
