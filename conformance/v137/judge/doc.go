@@ -1,4 +1,4 @@
-// Package judge answers golden cases with the code of kube-scheduler v1.37.3.
+// Package judge answers golden cases with the code of kube-scheduler v1.37.4.
 //
 // It decides nothing itself. It builds the cluster of a case in the scheduler's
 // own cache, lets the scheduling framework run the scheduler's own Filter

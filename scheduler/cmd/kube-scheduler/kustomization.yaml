@@ -23,4 +23,4 @@ patches:
 images:
 - name: registry.example.com/preemption-scheduler
   newName: registry.example.com/preemption-scheduler # yours
-  newTag: 1.37.3
+  newTag: 1.37.4

@@ -1,4 +1,4 @@
-// Campaign holds the library against kube-scheduler v1.37.3 on generated cases, in
+// Campaign holds the library against kube-scheduler v1.37.4 on generated cases, in
 // shards that it records, and sums up all records:
 //
 //	go run ./cmd/campaign -out campaign.jsonl -seed 1 -shards 100

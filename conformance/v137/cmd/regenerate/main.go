@@ -1,4 +1,4 @@
-// Regenerate rewrites the answers of kube-scheduler v1.37.3 in a folder of golden
+// Regenerate rewrites the answers of kube-scheduler v1.37.4 in a folder of golden
 // files, and leaves those of other releases as they are:
 //
 //	go run ./cmd/regenerate -in ../../testdata/golden -out ../../testdata/golden

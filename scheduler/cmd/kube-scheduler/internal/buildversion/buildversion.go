@@ -1,5 +1,5 @@
 // Package buildversion, when imported, gives Kubernetes' code the version that it reports in
-// --version, the log and the metric kubernetes_build_info, such as v1.37.3+preemption.v0.4.0.
+// --version, the log and the metric kubernetes_build_info, such as v1.37.4+preemption.v0.4.0.
 //
 // Upstream sets it only with linker flags, which go build and go install do not pass. This is not
 // in package main because the metric is set during initialization: Go initializes packages in the
