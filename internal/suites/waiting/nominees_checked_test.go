@@ -77,6 +77,32 @@ func TestCheckResultRejectsAWrongWait(t *testing.T) {
 	}
 }
 
+// A higher sibling is nominated to n0, and a further replica there would break its spread. Until it has started, the pod keeps out.
+func TestCheckResultAcceptsThatASpreadRepels(t *testing.T) {
+	for name, replicas := range map[string][]*preemption.Pod{
+		"from free room": nil,
+		"from the room of a replica that it could evict": {pod("web", "low", 1, "n0")},
+	} {
+		for _, mode := range []string{"default", "tenants"} {
+			t.Run(name+"/"+mode, func(t *testing.T) {
+				x := &burst{Evaluator: new(preemption.Evaluator), pending: pod("web", "new", 500, "")}
+				x.pending.Constraints = spreading("web", "host")
+				x.pending.Constraints.TopologySpread[0].MaxSkew = 3
+				x.Nodes, x.Pods = nodes(2, 2), append(replicas, batch("batch-1", "n1"), batch("batch-2", "n1"))
+				x.nominate("sibling", "n0").Constraints = spreading("web", "host")
+				if len(replicas) > 0 {
+					x.run("n1")
+				}
+				modes[mode](&x.ClusterState)
+				c := x.cluster()
+				r := must(x.Preempt(t.Context(), c, x.pending))
+				same(t, r.Node.Name, "n1")
+				check(t, x.checkResult(c, r))
+			})
+		}
+	}
+}
+
 func TestCheckResultAcceptsEveryDecisionWithBothSettings(t *testing.T) {
 	seen := make(map[string]int)
 	rapid.Check(t, func(t *rapid.T) {
