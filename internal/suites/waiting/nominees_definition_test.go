@@ -78,19 +78,33 @@ func (x *burst) countedByDefinition() []*preemption.Pod {
 	return selected
 }
 
+// onlyFor passes every pod but one.
+type onlyFor struct {
+	preemption.Filter
+	pod *preemption.Pod
+}
+
+func (f onlyFor) Prepare(p *preemption.Pod, view preemption.View) (preemption.Prepared, error) {
+	if p.Name != f.pod.Name {
+		return nil, nil
+	}
+	return f.Filter.Prepare(p, view)
+}
+
 // unchanged is what rules 2 and 4 keep of the filters for the real cluster.
 type unchanged struct {
 	real     *preemption.Cluster
 	pod      *preemption.Pod
 	counted  []*preemption.Pod
 	hasRule4 bool
+	isOther  bool
 }
 
 func (unchanged) Name() string { return "Unchanged" }
 
 func (u unchanged) Prepare(p *preemption.Pod, _ preemption.View) (preemption.Prepared, error) {
-	if p.Name != u.pod.Name { // a nominee that the pod may displace
-		return nil, nil
+	if p.Name != u.pod.Name { // a nominee that the pod may displace is judged in the real cluster alone
+		u.pod, u.isOther = p, true
 	}
 	return u, nil
 }
@@ -98,7 +112,7 @@ func (u unchanged) Prepare(p *preemption.Pod, _ preemption.View) (preemption.Pre
 func (u unchanged) Begin(n *preemption.Node) (preemption.DryRun, error) {
 	here, spreads := filter(u.counted, func(p *preemption.Pod) bool { return p.NominatedNode == n.Name }), u.pod.Constraints.TopologySpread
 	filters := []preemption.Filter{preemption.NodeResources(), preemption.InterPodAffinity()}
-	if u.hasRule4 && len(spreads) > 0 && len(here) >= int(spreads[0].MaxSkew) {
+	if u.isOther || u.hasRule4 && len(spreads) > 0 && len(here) >= int(spreads[0].MaxSkew) {
 		filters = append(filters, preemption.PodTopologySpread())
 	}
 	run := must(must(preemption.All(filters...).Prepare(u.pod, u.real)).Begin(n))
@@ -128,9 +142,10 @@ func TestNomineesCountAsIfTheyWereBound(t *testing.T) {
 			}
 		}
 		*x.Evaluator = world.ReferenceFor(x.Evaluator, c, x.pending)
-		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted, true})
+		asIfBound := onlyFor{preemption.All(preemption.PodTopologySpread(), preemption.InterPodAffinity()), x.pending}
+		x.Filters = []preemption.Filter{preemption.NodeResources(), asIfBound, unchanged{real: c, pod: x.pending, counted: counted, hasRule4: true}}
 		want := must(x.Examine(t.Context(), x.cluster(), x.pending))
-		x.Filters = append(preemption.DefaultFilters(), unchanged{c, x.pending, counted, false})
+		x.Filters = []preemption.Filter{preemption.NodeResources(), asIfBound, unchanged{real: c, pod: x.pending, counted: counted}}
 		if crowding := must(x.Examine(t.Context(), x.cluster(), x.pending)); len(want.Delete) > 0 && len(crowding.FitNodes) > 0 { // rule 6
 			if !slices.Contains(crowding.FitNodes, got.Node) || len(got.Waiting) != len(counted) || got.Nomination != preemption.ClearNomination {
 				t.Fatalf("got %s, want a wait without a nomination for one of %v", world.Decision(got, nil), crowding.FitNodes)
