@@ -4,10 +4,13 @@ import (
 	"flag"
 	"testing"
 
+	"example.com/preemption/internal/testkit/seed"
 	"example.com/preemption/internal/testkit/size"
 )
 
-var firstSeed = flag.Uint64("seed", 0, "the first seed of the random worlds")
+var firstSeed = flag.Uint64("seed", (seed.Value()-1)*10_000, "the first seed of the random worlds")
+
+func TestSeed(t *testing.T) { seed.Check(t) }
 
 func seeds(yield func(uint64) bool) {
 	for i := uint64(0); i < uint64(size.Of(60, 600)) && yield(*firstSeed+i); i++ {
