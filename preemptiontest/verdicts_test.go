@@ -2,6 +2,7 @@ package preemptiontest_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -282,4 +283,23 @@ func TestCheckResultJudgesCountedNominees(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { wantVerdict(t, newTrial(t, x.onNodeOf, x.given).check(t), x.want) })
 	}
+}
+
+// A recent victim that the cluster still shows as running goes again in the place of a younger pod, even of the same node.
+func TestCheckResultAcceptsARecentVictimThatStillRuns(t *testing.T) {
+	state := fullNodes(t, "young 10 2, old 10 2")
+	for _, p := range state.Pods {
+		p.Owner = preemption.Owner{Kind: "Job", Name: p.Name}
+	}
+	state.Pods[1].Start = time.Unix(1, 0)
+	c, e := fixture.NewCluster(t, state), preemption.Evaluator{RecentVictims: state.Pods[1:]}
+	r, err := e.Preempt(t.Context(), c, urgent())
+	if err != nil || !r.Exact || !slices.Equal(r.Delete, e.RecentVictims) {
+		t.Fatalf("got %+v and %v, want an exact result that evicts the old pod", r, err)
+	}
+	wantVerdict(t, preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{Evaluator: e, Most: 2}), "")
+
+	e.RecentVictims = []*preemption.Pod{{Name: "gone"}}
+	err = preemptiontest.CheckResult(c, nil, r.Preemptor, r, preemptiontest.Settings{Evaluator: e, Most: 2})
+	wantVerdict(t, err, "evicting [/young] from node n0 is better")
 }
