@@ -20,7 +20,6 @@ type applicant struct {
 	// hasUsedClaim says that the claimed members of an elastic job have had their turn, and wait for their room.
 	hasUsedClaim bool
 	started      []*Pod // the members that have started in its earlier turns
-	isHarmless   bool   // see [line.holdBack]
 
 	// These are set at its turn.
 	stage     stage

@@ -133,6 +133,28 @@ func TestAClaimPassesNoHigherTeammatesForALowerPodOfAnotherTeam(t *testing.T) {
 	s.want(0, high...)
 }
 
+// The job of lab is the highest, but cannot start. So the small pod need not pass its teammates, which would then evict it.
+func TestAClaimPassesNoHigherTeammatesForAJobThatTakesNoRoom(t *testing.T) {
+	for name, add := range map[string]func(*platform){
+		"it never fits": func(s *platform) { s.add(of("lab", "huge", 1000, 16, "")) },
+		"it is over its limit": func(s *platform) {
+			s.teams(&preemption.Queue{Name: "lab", Limit: preemption.Resources{gpu: 8}})
+			s.add(of("lab", "second", 1000, 4, ""))
+		},
+		"it waits for a second node": func(s *platform) { s.job(inGroup("gang", of("lab", "gang", 1000, 8, "")), 2) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newPlatform(t, 2)
+			s.teams(team("ads", "", 2), team("lab", "", 0))
+			s.add(of("lab", "first", 1000, 8, "n1"), of("ads", "small", 0, 1, ""))
+			add(s)
+			high := s.job(of("ads", "high", 10, 4, ""), 2)
+			s.play(time.Minute)
+			s.want(0, high...)
+		})
+	}
+}
+
 // One node is free. The higher pod cannot use it, so the pod of legacy keeps its turn before a lower guaranteed one.
 func TestAHigherPodThatTakesNoRoomHoldsNoByPriorityPodBack(t *testing.T) {
 	for _, waits := range []bool{false, true} {
