@@ -43,6 +43,12 @@ func (p pair) beside(name string, priority int32) {
 	p.add(old)
 }
 
+// inOneJob makes both pods tasks of the Job that owns a terminating pod.
+func (p pair) inOneJob() {
+	p.beside("old", 5)
+	p.both(func(q *preemption.Pod) { q.Owner = p.Pod("", "old").Owner })
+}
+
 func (p pair) inCompositeGangs() {
 	p.inGangs(preemption.PodGroup{})
 	for _, name := range []string{"a", "b"} {
@@ -109,7 +115,8 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			p.withSettings(func(_ bool, e *preemption.Evaluator) { e.RecentVictims = []*preemption.Pod{pod("gone", 1, "n0")} })
 		},
 
-		"it may still wait": func(p pair) { p.beside("old", 1); p.a.Arrived = noon.Add(-time.Hour) },
+		"it may still wait":           func(p pair) { p.beside("old", 1); p.a.Arrived = noon.Add(-time.Hour) },
+		"only its job has an old pod": func(p pair) { p.inOneJob(); p.a.Owner.Name = "other" },
 		"a pod between their priorities is terminating": func(p pair) {
 			p.beside("high", 8)
 			p.beside("low", 1)
@@ -190,6 +197,9 @@ func TestAPodThatCannotFareBetterCostsNoSearch(t *testing.T) {
 		"it is an equal gang":                      func(p pair) { p.inGangs(preemption.PodGroup{}) },
 		"it is younger, and no pod is terminating": func(p pair) { p.a.Arrived = noon.Add(-time.Hour) },
 		"only a higher pod is terminating":         func(p pair) { p.beside("old", 8); p.b.Priority-- },
+		"it has the same old pod":                  pair.inOneJob,
+		"it has the same old pod, among tenants":   func(p pair) { p.amongTenants(); p.inOneJob() },
+		"it is a gang with the same old pod":       func(p pair) { p.inGangs(preemption.PodGroup{}); p.inOneJob() },
 		"Eligible spares the same victim": func(p pair) {
 			p.change("db", func(q *preemption.Pod) { q.Priority = 1 })
 			p.withSettings(spareAll)
