@@ -15,6 +15,10 @@ func (a *applicant) asClaimant(c *Cluster) *Gang {
 	if a.hasUsedClaim {
 		g.MinCount = 0
 	}
+	if use := c.queues.usage; g.MinCount > 0 && !use.Governs(c.leastQuotaOf(g)) { // a launcher has no claim, but the first worker may
+		launchers := keep(g.Members, func(p *Pod) bool { return !use.Governs(c.quotaOf(p)) })
+		g.MinCount = min(len(launchers)+1, len(g.Members))
+	}
 	return g
 }
 

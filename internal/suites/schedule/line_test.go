@@ -224,6 +224,24 @@ func TestTheFirstPodsOfAnElasticJobStayInItsZone(t *testing.T) {
 	}
 }
 
+// The minimum is only the launcher, which has no GPU and so no claim. The worker has one, and would evict whoever came first.
+func TestAnElasticJobGetsItsTurnByItsFirstWorker(t *testing.T) {
+	for name, others := range map[string][]*preemption.Pod{
+		"a borrower":           {of("lab", "borrower", 1000, 8, "")},
+		"and a lower teammate": {of("lab", "borrower", 1000, 8, ""), of("research", "low", 0, 4, "")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newPlatform(t, 1)
+			s.teams(team("lab", "", 0), team("research", "", 16))
+			job := s.elasticJob(of("research", "train", 100, 8, ""), 2, "")
+			s.change("train-0", func(p *preemption.Pod) { p.Required, p.Requests = true, nil })
+			s.add(others...)
+			s.play(time.Minute)
+			s.want(0, job...)
+		})
+	}
+}
+
 func TestNoFurtherWorkerStartsAfterItsLauncherWasTakenBack(t *testing.T) {
 	s := newPlatform(t, 6)
 	job := s.withLauncher(4, "")
