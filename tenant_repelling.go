@@ -25,6 +25,11 @@ type newcomer struct {
 
 // repellingNominees makes the cluster a [repellingView].
 func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided countedNominees, repellers []repeller) {
+	return c.nomineesAgainst(p, g, shown, (*newcomer).givesWayTo)
+}
+
+// nomineesAgainst is repellingNominees for any rule that says which nominees count.
+func (c *Cluster) nomineesAgainst(p *Pod, g *Gang, shown View, rule func(*newcomer, *Pod) bool) (avoided countedNominees, repellers []repeller) {
 	avoidsOthers := len(p.constraints().PodAntiAffinity) > 0
 	if len(c.nominations) == 0 || !c.follows(nomineesRepel) || !avoidsOthers && len(c.topology.ofNominees.terms) == 0 {
 		return nil, nil
@@ -39,10 +44,20 @@ func (c *Cluster) repellingNominees(p *Pod, g *Gang, shown View) (avoided counte
 	n.tenancy = sync.OnceValue(func() *tenancy { // as within a team, it does not matter whether the pod may preempt
 		return ruleSet{Evaluator: new(Evaluator)}.newTenancy(context.Background(), c, &Gang{Priority: n.priority, Policy: GangPreempts, Members: n.members})
 	})
+	counts := func(nominee *Pod) bool { return rule(n, nominee) }
 	if avoidsOthers {
-		avoided = n.nominees(avoidedBy(p), n.givesWayTo)
+		avoided = n.nominees(avoidedBy(p), counts)
 	}
-	return avoided, n.repellers()
+	return avoided, n.repellers(counts)
+}
+
+// domainsOfOtherTeams returns those in which a pod would keep out a nominee of another team, which would then evict again.
+func (c *Cluster) domainsOfOtherTeams(p *Pod, g *Gang) closedDomains {
+	if len(c.queues.list) == 0 || len(c.nominations) == 0 {
+		return nil
+	}
+	closed, _ := c.closedTo(p, g, func(n *newcomer, nominee *Pod) bool { return nominee.Queue != n.Queue }) // the filter reports an invalid term
+	return closed
 }
 
 // givesWayTo reports whether a nominee repels the newcomer. A teammate has to be higher. A nominee of another team repels
@@ -102,11 +117,11 @@ func (n *newcomer) nominees(terms []podTerm, passes func(*Pod) bool) (found coun
 }
 
 // repellers returns terms of nominees, among them all that the newcomer must not match in their domains.
-func (n *newcomer) repellers() (found []repeller) {
+func (n *newcomer) repellers(counts func(*Pod) bool) (found []repeller) {
 	var spreads []*preparedSpread // siblings share these, because preparing one reads all nodes
 	for shared := range n.cluster.topology.ofNominees.thatMayMatch(n.Pod) {
 		for id := range shared.pods {
-			x, ok := n.nominee(id, n.givesWayTo)
+			x, ok := n.nominee(id, counts)
 			if !ok {
 				continue
 			}
@@ -169,7 +184,7 @@ func (c *Cluster) closedToEach(members []*Pod) (closed []closedDomains, err erro
 	for i, p := range members {
 		if i > 0 && areRepelledAlike(members[i-1], p) {
 			closed[i] = closed[i-1]
-		} else if closed[i], err = c.closedTo(p, g); err != nil {
+		} else if closed[i], err = c.closedTo(p, g, (*newcomer).givesWayTo); err != nil {
 			return nil, err
 		}
 	}
@@ -180,8 +195,8 @@ func areRepelledAlike(a, b *Pod) bool {
 	return a.Namespace == b.Namespace && a.Priority == b.Priority && maps.Equal(a.Labels, b.Labels) && a.Constraints.equal(b.Constraints)
 }
 
-func (c *Cluster) closedTo(p *Pod, g *Gang) (closedDomains, error) {
-	avoided, repellers := c.repellingNominees(p, g, c)
+func (c *Cluster) closedTo(p *Pod, g *Gang, rule func(*newcomer, *Pod) bool) (closedDomains, error) {
+	avoided, repellers := c.nomineesAgainst(p, g, c, rule)
 	closed, f := closedDomains{}, &preparedAffinity{preemptor: p, namespaces: c.NamespaceLabels()}
 	for _, r := range repellers {
 		if repels, err := f.repels(r.term, r.namespace); err != nil {

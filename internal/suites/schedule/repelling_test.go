@@ -177,6 +177,30 @@ func TestWhichNomineeOfAnotherTeamRepels(t *testing.T) {
 	}
 }
 
+// The borrower db has evicted a teammate on n1. The guaranteed pod fits on both nodes, and packing would draw it to n1.
+func TestAPodThatFitsElsewhereKeepsNoNomineeOfAnotherTeamOut(t *testing.T) {
+	for name, vary := range map[string]func(s *platform, db, p *preemption.Pod){
+		"db avoids its host": func(_ *platform, db, _ *preemption.Pod) { db.Constraints = apartFrom("web", "host") },
+		"db avoids its zone": func(_ *platform, db, _ *preemption.Pod) { db.Constraints = apartFrom("web", "zone") },
+		"it avoids db":       func(_ *platform, _, p *preemption.Pod) { p.Constraints = apartFrom("db", "host") },
+		"it is a gang": func(_ *platform, db, p *preemption.Pod) {
+			db.Constraints, p.Group = apartFrom("web", "host"), "gang"
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, db, p := newPlatform(t, 2), ofService("db", of("lab", "db", 10, 6, "")), of("ads", "task", 0, 1, "")
+			s.teams(team("ads", "", 8), team("lab", "", 0))
+			p.Labels = web
+			vary(s, db, p)
+			s.add(of("lab", "other", 1, 6, "n0"), of("lab", "victim", 0, 7, "n1"), db)
+			s.play(time.Second)
+			tasks := s.job(p, 1)
+			s.play(time.Minute)
+			s.want(1, append(tasks, db)...)
+		})
+	}
+}
+
 // The pod db is guaranteed, and avoids web, which borrows. Web's replacement evicts a slow teammate, and so becomes a nominee too.
 func TestANominatedReplacementKeepsAwayFromItsPreemptor(t *testing.T) {
 	s, batch, db := newPlatform(t, 1), of("shop", "batch", 0, 2, "small"), of("data", "db", 10, 4, "")
