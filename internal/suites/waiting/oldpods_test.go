@@ -14,36 +14,62 @@ import (
 	"example.com/preemption/preemptiontest"
 )
 
-// A job's old pod has five minutes left on n0, and a batch pod runs on n1. The expected values are model-labelled.
+// A restartedJob has an old pod with five minutes left on n0. A batch pod runs on n1.
+type restartedJob struct {
+	preemption.ClusterState
+	preemption.Evaluator
+	old, next *preemption.Pod
+}
+
+// share gives half of the old pod's room to a pod of a rollout, which is due so many seconds after noon.
+func (s *restartedJob) share(second int) {
+	other := ending(web("other", "n0"), second)
+	s.old.Requests[preemption.CPU], other.Requests[preemption.CPU], s.Pods = 500, 500, append(s.Pods, other)
+}
+
+// The expected values are model-labelled.
 func TestWhenPreemptWaitsForAnOldPod(t *testing.T) {
-	type scene struct {
-		preemption.ClusterState
-		preemption.Evaluator
-		old, next *preemption.Pod
-	}
 	for name, tt := range map[string]struct {
-		change func(*scene)
+		change func(*restartedJob)
 		evicts bool
 	}{
-		"without any setting":        {func(*scene) {}, false},
-		"beyond a WaitFor's minute":  {func(s *scene) { s.Evaluator = *patientAt(0) }, false},
-		"ten seconds overdue":        {func(s *scene) { s.Now = after(310) }, false},
-		"eleven seconds overdue":     {func(s *scene) { s.Now = after(311) }, true},
-		"the time is unknown":        {func(s *scene) { s.Now = time.Time{} }, true},
-		"the old pod has no date":    {func(s *scene) { s.old.TerminatesAt = time.Time{} }, true},
-		"as kube-scheduler":          {func(s *scene) { s.AsKubeScheduler = true }, true},
-		"another job's pod":          {func(s *scene) { s.old.Owner.Name = "other" }, true},
-		"another namespace's pod":    {func(s *scene) { s.old.Namespace = "other" }, true},
-		"a service's replica":        {func(s *scene) { s.old.Owner.Kind, s.next.Owner.Kind = "ReplicaSet", "ReplicaSet" }, true},
-		"the old pod was preempted":  {func(s *scene) { s.old.Termination = preemption.TerminatingByPreemption }, true},
-		"the job is system-critical": {func(s *scene) { s.old.Priority, s.next.Priority = 2e9, 2e9 }, true},
-		"a critical pod's WaitFor":   {func(s *scene) { s.Evaluator, s.old.Priority, s.next.Priority = *patientAt(290), 2e9, 2e9 }, true},
-		"tenants with an Eligible": {func(s *scene) {
+		"without any setting":        {func(*restartedJob) {}, false},
+		"beyond a WaitFor's minute":  {func(s *restartedJob) { s.Evaluator = *patientAt(0) }, false},
+		"ten seconds overdue":        {func(s *restartedJob) { s.Now = after(310) }, false},
+		"eleven seconds overdue":     {func(s *restartedJob) { s.Now = after(311) }, true},
+		"the time is unknown":        {func(s *restartedJob) { s.Now = time.Time{} }, true},
+		"the old pod has no date":    {func(s *restartedJob) { s.old.TerminatesAt = time.Time{} }, true},
+		"as kube-scheduler":          {func(s *restartedJob) { s.AsKubeScheduler = true }, true},
+		"another job's pod":          {func(s *restartedJob) { s.old.Owner.Name = "other" }, true},
+		"another namespace's pod":    {func(s *restartedJob) { s.old.Namespace = "other" }, true},
+		"a service's replica":        {func(s *restartedJob) { s.old.Owner.Kind, s.next.Owner.Kind = "ReplicaSet", "ReplicaSet" }, true},
+		"the old pod was preempted":  {func(s *restartedJob) { s.old.Termination = preemption.TerminatingByPreemption }, true},
+		"the job is system-critical": {func(s *restartedJob) { s.old.Priority, s.next.Priority = 2e9, 2e9 }, true},
+		"a critical pod's WaitFor":   {func(s *restartedJob) { s.Evaluator, s.old.Priority, s.next.Priority = *patientAt(290), 2e9, 2e9 }, true},
+		"a bare pod of its group": {func(s *restartedJob) {
+			s.old.Owner, s.old.Group, s.next.Group = preemption.Owner{}, "job", "job"
+			s.PodGroups = []*preemption.PodGroup{{Namespace: "shop", Name: "job", Priority: 1000}}
+		}, false},
+		"a pod of another role of its composite group": {func(s *restartedJob) {
+			s.old.Owner.Name, s.old.Group, s.next.Group = "other", "launcher", "workers"
+			s.CompositePodGroups = []*preemption.CompositePodGroup{{Namespace: "shop", Name: "job", Priority: 1000, DisruptionMode: preemption.DisruptAll}}
+			for _, name := range []string{"launcher", "workers"} {
+				s.PodGroups = append(s.PodGroups, &preemption.PodGroup{Namespace: "shop", Name: name, Priority: 1000, Parent: "job", DisruptionMode: preemption.DisruptAll})
+			}
+		}, false},
+		"it also needs a pod that WaitFor accepts": {func(s *restartedJob) { s.Evaluator = *patientAt(0); s.share(30) }, false},
+		"it also needs a pod that WaitFor refuses": {func(s *restartedJob) { s.Evaluator = *patientAt(0); s.share(61) }, true},
+		"it also needs a pod, and has no WaitFor":  {func(s *restartedJob) { s.share(30) }, true},
+		"a critical job among tenants, whose Eligible limits its wait": {func(s *restartedJob) {
+			s.Queues, s.Eligible = []*preemption.Queue{{Name: "team"}}, preemption.PriorityGap(100)
+			s.old.Priority, s.next.Priority = 2e9, 2e9
+		}, true},
+		"tenants with an Eligible": {func(s *restartedJob) {
 			s.Queues, s.Eligible = []*preemption.Queue{{Name: "team"}}, preemption.PriorityGap(100)
 		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &scene{old: ending(web("old", "n0"), 300), next: web("next", "")}
+			s := &restartedJob{old: ending(web("old", "n0"), 300), next: web("next", "")}
 			s.old.Owner.Kind, s.next.Owner.Kind = "Job", "Job"
 			s.Now, s.Nodes, s.Pods = noon, nodes(2, 1), []*preemption.Pod{s.old, batch("batch", "n1")}
 			tt.change(s)
@@ -61,6 +87,39 @@ func TestWhenPreemptWaitsForAnOldPod(t *testing.T) {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+// Only the worker has an old pod. The launcher comes first, requests nothing, and differs from the worker in one way.
+func TestAGangWaitsForTheOldPodOfAnyMember(t *testing.T) {
+	for name, differ := range map[string]func(launcher, worker, old *preemption.Pod){
+		"owner": func(launcher, _, _ *preemption.Pod) { launcher.Owner.Name = "launcher" },
+		"group": func(_, worker, old *preemption.Pod) {
+			old.Owner, old.Group, worker.Group = preemption.Owner{}, "workers", "workers"
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			launcher, worker, old := web("launcher", ""), web("worker", ""), ending(web("old", "n0"), 300)
+			launcher.Requests, launcher.Owner.Kind, worker.Owner.Kind, old.Owner.Kind = nil, "Job", "Job", "Job"
+			differ(launcher, worker, old)
+			c := must(preemption.NewCluster(preemption.ClusterState{
+				Now: noon, Nodes: nodes(2, 1), Pods: []*preemption.Pod{old, batch("batch", "n1")},
+				PodGroups: []*preemption.PodGroup{{Namespace: "shop", Name: "workers", Priority: 1000}},
+			}))
+			r := must(new(preemption.Evaluator).PreemptGroup(t.Context(), c, gangOf(launcher, worker), nil))
+			same(t, verdict(r.Outcome, r.Delete, r.Waiting), verdict(preemption.OutcomePreempt, nil, []*preemption.Pod{old}))
+		})
+	}
+}
+
+// Without the time, a deleted pod has its whole grace period left. The victim would take 30 seconds.
+func TestACriticalPodComparesGracePeriodsIfTheTimeIsUnknown(t *testing.T) {
+	for grace, evicts := range map[time.Duration]bool{0: true, 30 * time.Second: false, 31 * time.Second: true} {
+		old, victim := ending(pod("dns", "old", 2e9, "n0"), 10), batch("batch", "n1")
+		old.GracePeriod, victim.GracePeriod = grace, 30*time.Second
+		if r := must(patientAt(0).Preempt(t.Context(), clusterOf(nodes(2, 1), old, victim), pod("dns", "new", 2e9, ""))); (len(r.Delete) > 0) != evicts {
+			t.Errorf("beside a grace period of %v it evicts %v", grace, r.Delete)
+		}
 	}
 }
 
