@@ -1,6 +1,7 @@
 package schedule_test
 
 import (
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -81,7 +82,7 @@ func (w *world) couldEvict(members []*preemption.Pod, nominee *preemption.Pod) b
 		return false
 	}
 	if p.Queue == nominee.Queue || nominee.Queue == legacy {
-		return isHigher
+		return isHigher && (w.queue(nominee.Queue) == nil || !w.staysAgainst(members, nominee))
 	}
 	if w.queue(p.Queue).Parent+w.queue(nominee.Queue).Parent != "" {
 		return false
@@ -114,6 +115,18 @@ func (w *world) couldEvict(members []*preemption.Pod, nominee *preemption.Pod) b
 		}
 	}
 	return true
+}
+
+// staysAgainst is the stay rule: a team that is within its guarantee with a nominee keeps it against a job that would borrow, or has no GPU.
+func (w *world) staysAgainst(members []*preemption.Pod, nominee *preemption.Pod) bool {
+	guarantee, wanted := w.queue(nominee.Queue).Guarantee[gpu], requestOf(members, gpu)
+	runningFrom := func(priority int32) int64 {
+		return w.gpusOf(func(o *preemption.Pod) bool {
+			return o.Queue == nominee.Queue && o.NodeName != "" && o.Priority >= priority
+		})
+	}
+	isWithin := nominee.Requests[gpu] > 0 && runningFrom(math.MinInt32)+nominee.Requests[gpu] <= guarantee
+	return isWithin && (wanted == 0 || runningFrom(members[0].Priority)+wanted > guarantee)
 }
 
 // isGuaranteed reports whether a nominee may fit its team's guarantee beside the running teammates of at least its priority.
