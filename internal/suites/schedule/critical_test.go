@@ -79,3 +79,12 @@ func TestACriticalPodPrefersAQuickDeletedPodToAVictim(t *testing.T) {
 		}
 	})
 }
+
+// Evicting would place only one worker of the elastic job, so it keeps the plan that places both.
+func TestACriticalElasticJobGivesUpNoWorkerToStartSooner(t *testing.T) {
+	s := newScene(t, 2, deleted(pod("slow", 1, "n0"), noon.Add(time.Minute)), pod("low", 1, "n1"))
+	s.gang(preemption.PodGroup{Name: "agents", MinCount: 1}, 2, critical)
+	if s.expect("stop low"); len(s.NominatedTo("n0")) != 1 {
+		t.Error("no worker waits on n0")
+	}
+}

@@ -158,3 +158,32 @@ func TestAGangThatOnlyHoldsRoomTakesNoQuotaThatItHasNotFreed(t *testing.T) {
 	s.want(1, next...)
 	s.wantUse(8)
 }
+
+// The first pod of the evicted job runs again. Then a teammate starts, and takes the quota that the second one needs.
+func TestUndoChecksTheLimitAgainAfterAnUpdate(t *testing.T) {
+	s := atItsLimit(t)
+	s.must(s.RemovePod("", "low"))
+	s.job(inGroup("job", of("ads", "job", 0, 4, "n0")), 2)
+	s.add(on("n1", of("ads", "urgent", 9, 8, "")))
+	d := s.decisions()[0]
+	s.must(d.Undo(d.Stop[0]))
+	s.add(of("ads", "teammate", 9, 4, "n2"))
+	if err := d.Undo(d.Stop[1]); !errors.Is(err, preemption.ErrStale) {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+// One decision evicts two jobs. The quota that is left is enough for either of them, but not for both.
+func TestUndoTakesBackOneOfTwoAtomicGroups(t *testing.T) {
+	s := atItsLimit(t)
+	s.must(s.RemovePod("", "low"))
+	s.job(inGroup("a", of("ads", "a", 0, 4, "n0")), 1)
+	s.job(inGroup("b", of("ads", "b", 0, 4, "n0")), 1)
+	s.add(on("n1", of("ads", "urgent", 9, 8, "")))
+	d := s.decisions()[0]
+	s.add(of("ads", "teammate", 9, 4, "n2"))
+	s.must(d.Undo(d.Stop[0]))
+	if err := d.Undo(d.Stop[1]); !errors.Is(err, preemption.ErrStale) {
+		t.Errorf("the error is %v", err)
+	}
+}

@@ -63,12 +63,17 @@ func TestAnUpdateDuringADecisionIsAnError(t *testing.T) {
 }
 
 func TestAStartThatTheClusterWouldRefuseIsAnError(t *testing.T) {
+	overflow := func(s *scene, bad *preemption.Pod) { // the nominee yields its room, but counts in the node's sums
+		huge := preemption.Resources{"memory": math.MaxInt64/2 + 1}
+		s.must(s.UpdateNode(&preemption.Node{Name: "n0", Allocatable: preemption.Resources{"memory": math.MaxInt64}}))
+		s.must(s.Nominate(&preemption.Pod{Name: "x~moved", Requests: huge}, "n0"))
+		bad.Requests, bad.PreemptionPolicy = huge, preemption.PreemptNever
+	}
 	for want, spoil := range map[string]func(s *scene, bad *preemption.Pod){
-		"int64": func(s *scene, bad *preemption.Pod) { // the nominee yields its room, but counts in the node's sums
-			huge := preemption.Resources{"memory": math.MaxInt64/2 + 1}
-			s.must(s.UpdateNode(&preemption.Node{Name: "n0", Allocatable: preemption.Resources{"memory": math.MaxInt64}}))
-			s.must(s.Nominate(&preemption.Pod{Name: "x~moved", Requests: huge}, "n0"))
-			bad.Requests, bad.PreemptionPolicy = huge, preemption.PreemptNever
+		"int64": overflow,
+		"cannot start on node n0": func(s *scene, bad *preemption.Pod) {
+			s.must(s.SetPodGroup(&preemption.PodGroup{Name: "g"}))
+			overflow(s, inGroup("g", bad))
 		},
 		"a group has one queue": func(s *scene, bad *preemption.Pod) {
 			s.guarantee("ads", nil)
@@ -105,4 +110,18 @@ func TestARefusedGangHoldsNoRoomAfterUndo(t *testing.T) {
 		s.add(pod("web", 5, ""))
 		s.after(time.Second).expect("web on n1")
 	}
+}
+
+func TestACopiedVictimIsNoErrorOfTheNextPod(t *testing.T) {
+	again := pod("again", 1, "")
+	again.Termination = preemption.TerminatingByPreemption
+	newScene(t, 1, again, pod("next", 1, "")).wantError("again", "clear its Termination and TerminatesAt")
+}
+
+// Beside a terminating pod, Schedule adds an Eligible of its own.
+func TestAnyPriorityWithoutEligibleIsAnError(t *testing.T) {
+	s := newScene(t, 2, deleted(pod("old", 9, "n0"), noon), pod("db", 9, "n1"))
+	s.gang(preemption.PodGroup{Name: "g"}, 2, 5)
+	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.AnyPriority = true }
+	s.wantError("g0", "Eligible")
 }

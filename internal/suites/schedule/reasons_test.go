@@ -12,6 +12,7 @@ import (
 
 const (
 	mustWait      = "it has to wait for pods that it may not evict"
+	orConstraints = ", unless a filter or its own constraints keep it out"
 	tooLarge      = "it would not fit even on empty nodes: "
 	needsCordoned = "it needs nodes that are unschedulable"
 	unplaced      = "it has found no place, although the nodes are empty: "
@@ -36,10 +37,24 @@ func TestARefusalSaysWhy(t *testing.T) {
 		}
 	}
 	asItIs, anywhere, inZone := func(*preemption.Pod) {}, preemption.PodGroup{}, preemption.PodGroup{Within: "zone"}
-	apart := func(p *preemption.Pod) {
-		p.Labels = map[string]string{"app": "new"}
-		term := preemption.PodAffinityTerm{TopologyKey: "host", Selector: &preemption.Selector{MatchLabels: p.Labels}}
-		p.Constraints = &preemption.Constraints{PodAntiAffinity: []preemption.PodAffinityTerm{term}}
+	apartBy := func(key string) func(*preemption.Pod) {
+		return func(p *preemption.Pod) {
+			p.Labels, p.Constraints = map[string]string{"app": "new"}, apartFrom("new", key)
+		}
+	}
+	apart, withPort := apartBy("host"), func(p *preemption.Pod) { p.HostPorts = []preemption.HostPort{{Port: 80}} }
+	inZoneA := func(p *preemption.Pod) { p.NodeSelector = map[string]string{"zone": "a"} }
+	besideFreeRole := func(size int, gpus int64, restrict func(*preemption.Pod)) func(*platform) {
+		return func(s *platform) {
+			gang(size, gpus, anywhere, restrict)(s)
+			s.job(inGroup("new", sized(gpus, "other", 0, "")), 2)
+		}
+	}
+	withNode := func(zone string, size preemption.Resources, add func(*platform)) func(*platform) {
+		return func(s *platform) {
+			s.addNode("further", zone, size)
+			add(s)
+		}
 	}
 	withLauncher := func(s *platform) {
 		gang(4, 8, anywhere, asItIs)(s)
@@ -75,8 +90,43 @@ func TestARefusalSaysWhy(t *testing.T) {
 		{gang(1, 1, preemption.PodGroup{Within: "rack"}, asItIs), tooLarge + "no node has the label rack"},
 		{gang(4, 1, anywhere, apart), mustWait},
 		{gang(5, 1, anywhere, apart), tooLarge + "it needs room for 5 pods, but their anti-affinity leaves room for 4"},
-		{gang(5, 1, anywhere, func(p *preemption.Pod) { p.HostPorts = []preemption.HostPort{{Port: 80}} }),
-			tooLarge + "it needs room for 5 pods, but a host port leaves room for 4"},
+		{gang(3, 1, anywhere, apartBy("zone")), tooLarge + "it needs room for 3 pods, but their anti-affinity leaves room for 2"},
+		{gang(5, 1, anywhere, withPort), tooLarge + "it needs room for 5 pods, but a host port leaves room for 4"},
+		{gang(5, 8, anywhere, withPort), tooLarge + "it needs room for 5 pods, but gpu leaves room for 4"},
+		{gang(5, 8, anywhere, func(p *preemption.Pod) { withCores(1, p) }), tooLarge + "it needs room for 5 pods, but gpu leaves room for 4"},
+		{gang(5, 1, anywhere, func(p *preemption.Pod) { withCores(32, p) }), tooLarge + "it needs room for 5 pods, but cpu leaves room for 4"},
+		{withNode("c", nil, gang(5, 1, anywhere, apart)), tooLarge + "it needs room for 5 pods, but their anti-affinity leaves room for 4"},
+		{withNode("c", nil, gang(3, 5, inZone, asItIs)), tooLarge + "it needs room for 3 pods in one zone, but gpu leaves room for 2"},
+		{withNode("c", preemption.Resources{gpu: 16, preemption.PodCount: 0}, one(16, asItIs)),
+			tooLarge + "a pod requests 16 gpu, and the nodes that it may use have at most 8; filters rule out 1 of 5 nodes: 1 node(s) allow no pods"},
+		{besideFreeRole(4, 1, withPort), mustWait},
+		{besideFreeRole(4, 1, apart), mustWait},
+		{besideFreeRole(2, 8, inZoneA), mustWait},
+		{func(s *platform) { // it does not need the pod that is too large
+			gang(4, 8, preemption.PodGroup{MinCount: 4}, asItIs)(s)
+			s.add(inGroup("new", sized(16, "new-huge", 0, "")))
+		}, mustWait},
+		{func(s *platform) { // nor all that its roles request together
+			s.job(inGroup("new", sized(1, "other", 0, "")), 4)
+			gang(4, 8, preemption.PodGroup{MinCount: 7}, asItIs)(s)
+		}, mustWait},
+		{func(s *platform) { // an earlier pod has shown that a node holds such a pod
+			s.add(sized(8, "earlier", 0, ""))
+			gang(5, 8, anywhere, asItIs)(s)
+		}, tooLarge + "it needs room for 5 pods, but gpu leaves room for 4"},
+		{func(s *platform) {
+			s.add(sized(8, "earlier", 0, ""))
+			gang(1, 1, preemption.PodGroup{Within: "rack"}, asItIs)(s)
+		}, tooLarge + "no node has the label rack"},
+		{func(s *platform) { // the earlier pod needs a label that no node has
+			earlier := sized(8, "earlier", 0, "")
+			earlier.Constraints = spreading(selecting("app"))
+			s.add(earlier)
+			one(8, func(p *preemption.Pod) { p.Constraints = spreadOverZones(1) })(s)
+		}, mustWait + orConstraints},
+		{one(8, func(p *preemption.Pod) {
+			p.Constraints = &preemption.Constraints{PodAffinity: apartFrom("db", "zone").PodAntiAffinity}
+		}), mustWait + orConstraints},
 		{withLauncher, tooLarge + "its pods request 33 gpu, and the nodes have at most 32"},
 	} {
 		s := newPlatform(t, 0)
@@ -236,6 +286,12 @@ func TestNobodyIsToldToWaitOnAnEmptyCluster(t *testing.T) {
 			s.change("new-0", func(p *preemption.Pod) { p.Requests = nil })
 		}, tooLarge + "it needs room for 3 pods, but their anti-affinity leaves room for 2"},
 		{gang(2, spreadOverZones(1)), tooLarge + "its topology spread rules that out"},
+		{func(s *platform) { // the two roles avoid each other, and there is one open zone
+			like := inGroup("new", of("lab", "new", 0, 1, ""))
+			like.Constraints = apartFrom("db", "zone")
+			s.job(like, 1)
+			s.job(inGroup("new", ofService("db", of("lab", "other", 0, 1, ""))), 1)
+		}, tooLarge + "its anti-affinity rules that out"},
 		{gang(1, &preemption.Constraints{PodAffinity: apartFrom("db", "zone").PodAntiAffinity}), "its pod affinity cannot be met on an empty cluster"},
 		{func(s *platform) {
 			s.job(inGroup("new", of("lab", "new", 0, 6, "")), 2)
@@ -271,4 +327,73 @@ func TestARefusalNamesNoOtherTeam(t *testing.T) {
 		w.neverSkips, w.busyCycles = true, 6 // a refusal that others may share has no details
 		w.play(nil)
 	})
+}
+
+// Counting proves that a pod never fits only if the caller has kept the filters that it counts on. Here one is left out at a time.
+func TestWithoutABuiltInFilterNoPodIsToldThatItNeverFits(t *testing.T) {
+	for left, filter := range preemption.DefaultFilters() {
+		s, p := newPlatform(t, 1), sized(16, "new", 0, "")
+		s.add(sized(8, "running", 0, "n0"), p)
+		closed := preemption.NodeFilter("closed", func(*preemption.Pod, *preemption.Node) preemption.Status {
+			return preemption.Status{Code: preemption.Unresolvable, Reasons: []string{"node(s) are closed"}}
+		})
+		s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) {
+			e.Filters = preemption.DefaultFilters()
+			e.Filters[left] = closed
+		}
+		want := mustWait + orConstraints
+		if left == len(preemption.DefaultFilters())-1 { // this one only reads Unjudged
+			want = tooLarge
+		}
+		if s.play(time.Second); !strings.HasPrefix(s.refusal["new"], want) {
+			t.Errorf("without %s it is told %q, want %q", filter.Name(), s.refusal["new"], want)
+		}
+	}
+}
+
+func TestANodeThatTheLoopAddsCountsForTheNextRefusal(t *testing.T) {
+	s := newPlatform(t, 1)
+	s.add(sized(16, "a", 0, ""), sized(16, "b", 0, ""))
+	causes := make(map[string]preemption.RefusalCause)
+	s.expect("", func(d *preemption.Decision) { causes[d.Pods[0].Name] = d.Cause }, inTurnOf("a", func() {
+		s.addNode("large", "", preemption.Resources{gpu: 16})
+		s.add(sized(16, "running", 0, "large"))
+	}))
+	if causes["a"] != preemption.RefusalNeverFits || causes["b"] != preemption.RefusalMustWait {
+		t.Errorf("the causes are %v", causes)
+	}
+}
+
+// Ads runs 4 GPUs at the priority 0 and 4 at 9, beside pods that nobody may evict. Its new pod needs 6, so it finds no node.
+func TestWhichQuotaARefusalBlames(t *testing.T) {
+	gpus := func(amount int64) preemption.Resources { return preemption.Resources{gpu: amount} }
+	for name, tt := range map[string]struct {
+		sales, ads preemption.Queue
+		priority   int32
+		policy     preemption.PreemptionPolicy
+		want       preemption.RefusalCause
+	}{
+		"the lower teammate's quota is enough": {ads: preemption.Queue{Guarantee: gpus(10), Limit: gpus(10)}, sales: preemption.Queue{Guarantee: gpus(10)}, priority: 5, want: preemption.RefusalMustWait},
+		"it is not enough":                     {ads: preemption.Queue{Limit: gpus(9)}, priority: 5, want: preemption.RefusalOverLimit},
+		"it may not evict":                     {ads: preemption.Queue{Limit: gpus(10)}, priority: 5, policy: preemption.PreemptNever, want: preemption.RefusalOverLimit},
+		"only another resource is over": {
+			ads:   preemption.Queue{Guarantee: preemption.Resources{gpu: 14, preemption.CPU: 1}, Limit: preemption.Resources{preemption.CPU: 1}},
+			sales: preemption.Queue{Guarantee: gpus(14)}, want: preemption.RefusalMustWait,
+		},
+		"its department has just enough": {ads: preemption.Queue{Guarantee: gpus(20)}, sales: preemption.Queue{Guarantee: gpus(14)}, want: preemption.RefusalMustWait},
+		"its department has too little":  {ads: preemption.Queue{Guarantee: gpus(20)}, sales: preemption.Queue{Guarantee: gpus(13)}, want: preemption.RefusalOverGuarantee},
+		"a critical pod needs no claim":  {ads: preemption.Queue{Guarantee: gpus(20)}, priority: critical, policy: preemption.PreemptNever, want: preemption.RefusalMustWait},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, p := newPlatform(t, 2), of("ads", "new", tt.priority, 6, "")
+			tt.sales.Name, tt.ads.Name, tt.ads.Parent, p.PreemptionPolicy = "sales", "ads", "sales", tt.policy
+			s.teams(&tt.sales, &tt.ads, team("lab", "", 8))
+			s.add(withCores(2, of("ads", "low", 0, 4, "n0")), of("ads", "high", 9, 4, "n1"), of("lab", "a", 9, 4, "n0"), of("lab", "b", 9, 4, "n1"), p)
+			s.expect("", func(d *preemption.Decision) {
+				if d.Cause != tt.want {
+					t.Errorf("it is told %q, want the cause %s", d.Refusal, tt.want)
+				}
+			})
+		})
+	}
 }

@@ -2,6 +2,7 @@ package schedule_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -115,12 +116,21 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			p.withSettings(func(_ bool, e *preemption.Evaluator) { e.RecentVictims = []*preemption.Pod{pod("gone", 1, "n0")} })
 		},
 
-		"it may still wait":           func(p pair) { p.beside("old", 1); p.a.Arrived = noon.Add(-time.Hour) },
-		"only its job has an old pod": func(p pair) { p.inOneJob(); p.a.Owner.Name = "other" },
+		"it may still wait":                   func(p pair) { p.beside("old", 1); p.a.Arrived = noon.Add(-time.Hour) },
+		"only its job has an old pod":         func(p pair) { p.inOneJob(); p.a.Owner.Name = "other" },
+		"only the other's job has an old pod": func(p pair) { p.inOneJob(); p.b.Owner.Name = "other" },
+		"its job is in another namespace":     func(p pair) { p.inOneJob(); p.b.Namespace = "shop" },
 		"a pod between their priorities is terminating": func(p pair) {
 			p.beside("high", 8)
 			p.beside("low", 1)
 			p.beside("equal to a", 5)
+			p.b.Priority = 3
+		},
+
+		"many pods are terminating, one of them between": func(p pair) {
+			for _, priority := range []int32{8, 1, 9, 0, 4, 7, 2, 6} {
+				p.beside(fmt.Sprint("old", priority), priority)
+			}
 			p.b.Priority = 3
 		},
 
@@ -158,6 +168,15 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			running := pod("running", 5, "n0")
 			running.Group, running.Requests = "running", nil
 			p.add(running)
+		},
+		"its group has a parent": func(p pair) {
+			p.must(p.SetCompositePodGroup(&preemption.CompositePodGroup{Name: "parent", Priority: 5}))
+			p.must(p.SetPodGroup(&preemption.PodGroup{Name: "loose", Parent: "parent", Priority: 5}))
+			p.b.Group = "loose"
+		},
+		"its composite gang has an old pod": func(p pair) {
+			p.inCompositeGangs()
+			p.inOneJob()
 		},
 		"its gang has a higher member": func(p pair) {
 			p.inGangs(preemption.PodGroup{})

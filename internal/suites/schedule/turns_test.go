@@ -221,3 +221,28 @@ func TestAGangOfSeveralGroupsWaitsForTheEvictedPodsOfEach(t *testing.T) {
 	s.gang(preemption.PodGroup{Name: "worker", Parent: "job"}, 1, 5)
 	s.expect("")
 }
+
+// An evicted pod of the job is still stopping, and the other node may be free.
+func TestOnlyAGangThatCouldStartWaitsForItsEvictedPods(t *testing.T) {
+	for name, tt := range map[string]struct {
+		minCount, size int
+		want           string
+		cause          preemption.RefusalCause
+	}{
+		"a gang":                   {0, 1, "", ""},
+		"an elastic job":           {1, 1, "g0 on n1", ""},
+		"a gang that is too large": {0, 3, "", preemption.RefusalNeverFits},
+	} {
+		t.Run(name, func(t *testing.T) {
+			old := inGroup("g", pod("old", 5, "n0"))
+			old.Termination, old.TerminatesAt = preemption.TerminatingByPreemption, noon
+			s := newScene(t, 2, old)
+			s.gang(preemption.PodGroup{Name: "g", MinCount: tt.minCount}, tt.size, 5)
+			s.expect(tt.want, func(d *preemption.Decision) {
+				if d.Cause != tt.cause {
+					t.Errorf("the cause is %q, want %q", d.Cause, tt.cause)
+				}
+			})
+		})
+	}
+}

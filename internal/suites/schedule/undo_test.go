@@ -114,3 +114,13 @@ func TestASearchPassesOverANodeWithOnlyNominees(t *testing.T) {
 	w.busyCycles = 15
 	w.play(nil)
 }
+
+func TestUndoOfAStartIsStaleIfThePodRunsElsewhere(t *testing.T) {
+	s := newScene(t, 2, pod("api", 9, ""))
+	s.expect("api on n0", func(d *preemption.Decision) {
+		s.must(s.UpdatePod(pod("api", 9, "n1")))
+		if err := d.Undo(d.Start[0]); !errors.Is(err, preemption.ErrStale) {
+			t.Errorf("the error is %v", err)
+		}
+	})
+}

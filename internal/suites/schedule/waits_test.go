@@ -97,3 +97,27 @@ func TestAWaitingTenantMovesOnlyIfItHasTo(t *testing.T) {
 		})
 	}
 }
+
+// Schedule's own WaitFor would not wait for an hour.
+func TestTheCallersWaitForMayAcceptALongerWait(t *testing.T) {
+	for _, size := range []int{0, 2} {
+		s := newScene(t, 4, pod("a", 1, "n2"), pod("b", 1, "n3"))
+		s.add(deleted(pod("slow0", 9, "n0"), noon.Add(time.Hour)), deleted(pod("slow1", 9, "n1"), noon.Add(time.Hour)))
+		if s.gang(preemption.PodGroup{Name: "g"}, size, 5); size == 0 {
+			s.add(pod("api", 5, ""))
+		}
+		s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) {
+			e.WaitFor = func(*preemption.Pod, []*preemption.Pod) bool { return true }
+		}
+		s.expect("")
+	}
+}
+
+// The gang needs two nodes, and the higher pods on both other nodes are terminating. Only the first of them ends within a minute.
+func TestAGangCountsOnlyOnTheHigherPodsThatItWouldWaitFor(t *testing.T) {
+	s := newScene(t, 3, deleted(pod("slow", 9, "n0"), noon.Add(time.Hour)), deleted(pod("quick", 9, "n1"), noon.Add(time.Second)), pod("batch", 1, "n2"))
+	s.gang(preemption.PodGroup{Name: "g"}, 2, 5)
+	if s.expect("stop batch"); len(s.NominatedTo("n0")) > 0 {
+		t.Error("it waits for the slow pod")
+	}
+}
