@@ -147,6 +147,22 @@ func TestAPassingCauseIsNotTakenForTheJobsSize(t *testing.T) {
 			s.add(sized(1, "new-0", 0, ""))
 			return func() { s.adjust = nil }
 		}, unplaced + "a filter may be the cause"},
+		{func(s *platform) func() {
+			s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) {
+				e.Statuses = func(*preemption.Node) (preemption.Status, bool) {
+					return preemption.Status{Code: preemption.Unresolvable}, true
+				}
+			}
+			s.add(sized(1, "new-0", 0, ""))
+			return func() { s.adjust = nil }
+		}, unplaced + "a filter may be the cause"},
+		{func(s *platform) func() { // the stand-ins of moved pods hold all nodes
+			for _, n := range s.Nodes() {
+				s.must(s.Nominate(sized(8, n.Name+"~moved", 9, ""), n.Name))
+			}
+			s.add(sized(8, "new-0", 0, ""))
+			return func() { s.must(s.RemovePod("", "n0~moved")) }
+		}, mustWait},
 		{func(s *platform) func() { // either member is enough, and each exceeds another limit
 			s.addNode("wide", "", preemption.Resources{gpu: 8, preemption.CPU: 8})
 			s.teams(&preemption.Queue{Name: "ads", Limit: preemption.Resources{gpu: 4, preemption.CPU: 4}})
@@ -181,6 +197,9 @@ func TestAGangThatASearchGivesUpOnMayFit(t *testing.T) {
 		for d, err := range s.Schedule(s.Context(), noon, nil) {
 			if s.must(err); d.Cause == preemption.RefusalNeverFits {
 				t.Errorf("seed %d: %s", seed, d.Refusal)
+			}
+			if d.Refusal != "" && !strings.Contains(d.Refusal, "cut short") {
+				t.Errorf("seed %d: it is not told that a plan may exist: %s", seed, d.Refusal)
 			}
 			refused += min(len(d.Refusal), 1)
 		}

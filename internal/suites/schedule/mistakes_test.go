@@ -125,3 +125,13 @@ func TestAnyPriorityWithoutEligibleIsAnError(t *testing.T) {
 	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.AnyPriority = true }
 	s.wantError("g0", "Eligible")
 }
+
+// The first gang is refused, and the second is just as large.
+func TestAGangOfTwoTeamsIsAnErrorAfterARefusal(t *testing.T) {
+	s := newScene(t, 1, pod("db", 9, "n0"))
+	s.guarantee("ads", nil)
+	s.gang(preemption.PodGroup{Name: "a"}, 2, 5)
+	s.gang(preemption.PodGroup{Name: "b"}, 2, 5)
+	s.change("b1", func(p *preemption.Pod) { p.Queue = "ads" })
+	s.wantError("b0", "a gang has one queue")
+}

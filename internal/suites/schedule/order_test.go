@@ -74,21 +74,28 @@ func TestAClaimPassesOneHigherTeammateUnlessThatIsElastic(t *testing.T) {
 
 // Web uses all of its guarantee, so its pending pod borrows. After the first borrower's turn, the loop may change that.
 func TestQuotaThatTheLoopFreesCountsInTheSameCycle(t *testing.T) {
-	const asBorrower, withClaim = "first:1 second:1 last:1", "first:1 last:1 second:1"
+	const asBorrower, withClaim = "first:1 b:1 c:1 d:1 e:1 last:1", "first:1 last:1 b:1 c:1 d:1 e:1"
 	for name, tt := range map[string]struct {
 		change func(*platform)
 		want   string
 	}{
 		"a teammate ends":         {func(s *platform) { s.must(s.RemovePod("", "running")) }, withClaim},
 		"another team's pod ends": {func(s *platform) { s.must(s.RemovePod("", "first")) }, asBorrower},
-		"it gets more, beside new teams": {func(s *platform) {
-			s.teams(team("ads", "", 0), team("zoo", "", 8), team("web", "", 16))
+		"it needs no claim any more": {func(s *platform) {
+			s.teams(&preemption.Queue{Name: "web", ByPriority: true})
+		}, withClaim},
+		"it gets more, in a new department": {func(s *platform) {
+			s.teams(team("all", "", 16), team("web", "all", 16))
 		}, withClaim},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newPlatform(t, 4)
+			s := newPlatform(t, 7)
 			s.teams(team("lab", "", 0), team("web", "", 8))
-			s.add(of("web", "running", 9, 8, "n0"), of("lab", "first", 9, 8, ""), of("lab", "second", 8, 8, ""), of("web", "last", 7, 8, ""))
+			s.add(of("web", "running", 9, 8, "n0"), of("lab", "first", 9, 8, ""), of("web", "last", 8, 8, ""))
+			for _, name := range []string{"b", "c", "d", "e"} {
+				s.teams(team(name, "", 0))
+				s.add(of(name, name, 8, 8, ""))
+			}
 			s.wantTurns(tt.want, inTurnOf("first", func() { tt.change(s) }))
 		})
 	}
@@ -126,22 +133,41 @@ func TestWhichWorkersOfAnElasticJobGoBeforeAHigherBorrower(t *testing.T) {
 	}
 }
 
-// Only the last two nodes are free, and the others will be soon. The guarantee covers one worker, and the task of ads needs the other node.
+// Only the last two nodes are free, and the others will be soon. The guarantee covers one worker, which starts in the job's first turn.
 func TestAnElasticJobThatWaitsStartsOnlyItsClaimedWorkers(t *testing.T) {
-	for _, waitsAlready := range []bool{false, true} {
+	for _, hasEvicted := range []bool{false, true} {
 		s, task := newPlatform(t, 4), of("ads", "task", 0, 8, "")
-		s.teams(team("ads", "", 8), team("research", "", 8), team("old", "", 0))
-		s.fill("old")
+		s.teams(team("ads", "", 8), team("research", "", 8))
+		s.fill("research")
 		s.stop(s.State().Pods...)
 		workers := s.elasticJob(of("research", "worker", 1, 8, ""), 4, "")
-		if waitsAlready {
-			s.play(time.Second)
+		if s.play(time.Second); hasEvicted {
+			for _, name := range []string{"low-n0", "low-n1"} {
+				s.change(name, func(p *preemption.Pod) { p.Termination = preemption.TerminatingByPreemption })
+			}
 		}
 		s.must(s.RemovePod("", "low-n2"))
 		s.must(s.RemovePod("", "low-n3"))
 		s.add(task)
-		s.play(time.Second)
-		s.want(0, task)
+		s.wantTurns("worker-0:1 task:1 worker-0:0")
 		s.wantRunning(1, workers)
 	}
+}
+
+// All nodes are full. One plan evicts for the whole job, although another team is waiting.
+func TestAnElasticJobThatEvictsForItsMinimumIsNotCutDown(t *testing.T) {
+	s := newPlatform(t, 3)
+	s.teams(team("lab", "", 0), team("research", "", 8))
+	s.fill("research")
+	s.elasticJob(of("research", "w", 5, 8, ""), 2, "")
+	s.add(of("lab", "borrower", 1000, 8, ""))
+	s.wantTurns("w-0:0 borrower:0")
+}
+
+// The claim of the small pod holds only against lower teammates, so the stay rule would not protect it from the higher one.
+func TestAWeakerClaimPassesNoHigherTeammate(t *testing.T) {
+	s := newPlatform(t, 3)
+	s.teams(team("ads", "", 2), team("lab", "", 0))
+	s.add(of("ads", "lowest", 0, 8, "n0"), of("ads", "high", 100, 8, ""), of("ads", "small", 5, 2, ""))
+	s.wantTurns("high:1 small:1")
 }

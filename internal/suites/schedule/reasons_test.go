@@ -102,6 +102,21 @@ func TestARefusalSaysWhy(t *testing.T) {
 		{besideFreeRole(4, 1, withPort), mustWait},
 		{besideFreeRole(4, 1, apart), mustWait},
 		{besideFreeRole(2, 8, inZoneA), mustWait},
+		{func(s *platform) { // only the first role avoids the others, which may share a node
+			besideFreeRole(3, 1, apart)(s)
+			for _, name := range []string{"other-0", "other-1"} {
+				s.change(name, func(p *preemption.Pod) { p.Labels = map[string]string{"app": "new"} })
+			}
+		}, mustWait},
+		{func(s *platform) { // of two roles that are too large, it names the one that lacks more
+			gang(9, 8, anywhere, asItIs)(s)
+			s.job(inGroup("new", sized(5, "other", 0, "")), 5)
+		}, tooLarge + "it needs room for 9 pods, but gpu leaves room for 4"},
+		{func(s *platform) { // a cordon may be lifted, but the node has another taint too
+			own := []preemption.Taint{{Key: "own", Effect: preemption.NoSchedule}}
+			s.must(s.AddNode(&preemption.Node{Name: "large", Unschedulable: true, Taints: own, Allocatable: preemption.Resources{gpu: 16}}))
+			one(16, asItIs)(s)
+		}, tooLarge + "a pod requests 16 gpu, and the nodes that it may use have at most 8; filters rule out 1 of 5 nodes: 1 node(s) had untolerated taint(s)"},
 		{func(s *platform) { // it does not need the pod that is too large
 			gang(4, 8, preemption.PodGroup{MinCount: 4}, asItIs)(s)
 			s.add(inGroup("new", sized(16, "new-huge", 0, "")))
@@ -380,9 +395,10 @@ func TestWhichQuotaARefusalBlames(t *testing.T) {
 			ads:   preemption.Queue{Guarantee: preemption.Resources{gpu: 14, preemption.CPU: 1}, Limit: preemption.Resources{preemption.CPU: 1}},
 			sales: preemption.Queue{Guarantee: gpus(14)}, want: preemption.RefusalMustWait,
 		},
-		"its department has just enough": {ads: preemption.Queue{Guarantee: gpus(20)}, sales: preemption.Queue{Guarantee: gpus(14)}, want: preemption.RefusalMustWait},
-		"its department has too little":  {ads: preemption.Queue{Guarantee: gpus(20)}, sales: preemption.Queue{Guarantee: gpus(13)}, want: preemption.RefusalOverGuarantee},
-		"a critical pod needs no claim":  {ads: preemption.Queue{Guarantee: gpus(20)}, priority: critical, policy: preemption.PreemptNever, want: preemption.RefusalMustWait},
+		"its department has just enough":  {ads: preemption.Queue{Guarantee: gpus(20)}, sales: preemption.Queue{Guarantee: gpus(14)}, want: preemption.RefusalMustWait},
+		"its department has too little":   {ads: preemption.Queue{Guarantee: gpus(20)}, sales: preemption.Queue{Guarantee: gpus(13)}, want: preemption.RefusalOverGuarantee},
+		"a ByPriority pod needs no claim": {ads: preemption.Queue{ByPriority: true}, want: preemption.RefusalMustWait},
+		"a critical pod needs no claim":   {ads: preemption.Queue{Guarantee: gpus(20)}, priority: critical, policy: preemption.PreemptNever, want: preemption.RefusalMustWait},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, p := newPlatform(t, 2), of("ads", "new", tt.priority, 6, "")
@@ -395,5 +411,25 @@ func TestWhichQuotaARefusalBlames(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// The second pod costs no search. It needs a core too, which no node has.
+func TestASkippedPodOfAsManyGPUsGetsItsOwnReason(t *testing.T) {
+	s, second := newPlatform(t, 1), withCores(1, sized(8, "second", 0, ""))
+	s.fill("")
+	s.add(sized(8, "first", 0, ""), second)
+	if s.play(time.Second); s.refusal["first"] != mustWait || !strings.HasPrefix(s.refusal["second"], tooLarge) {
+		t.Errorf("the refusals are %q", s.refusal)
+	}
+}
+
+func TestASkippedGangWithMorePodsGetsItsOwnReason(t *testing.T) {
+	s := newPlatform(t, 2)
+	s.fill("")
+	s.job(inGroup("a", sized(8, "a", 0, "")), 2)
+	s.job(inGroup("b", sized(8, "b", 0, "")), 3)
+	if s.play(time.Second); s.refusal["a-0"] != mustWait || !strings.HasPrefix(s.refusal["b-0"], tooLarge) {
+		t.Errorf("the refusals are %q", s.refusal)
 	}
 }

@@ -78,9 +78,13 @@ func TestARefusalSaysThatIdleDevicesAreScattered(t *testing.T) {
 			s.change("on-n1", func(p *preemption.Pod) { p.Requests = preemption.Resources{gpu: 1, handles: 1000} })
 			one(preemption.Resources{gpu: 8, handles: 600})(s)
 		}, ""},
-		"a gang":             {gang(anywhere, 5, 5, 5), "gpu: 18 in all, with room for 2 pods of 5, and it needs 3"},
-		"a launcher":         {gang(anywhere, 0, 8, 8), ofAll},
-		"two sizes":          {gang(anywhere, 4, 4, 4, 5), "gpu: 18 in all, with room for 3 pods of 4, and it needs 4"},
+		"a gang":     {gang(anywhere, 5, 5, 5), "gpu: 18 in all, with room for 2 pods of 5, and it needs 3"},
+		"a launcher": {gang(anywhere, 0, 8, 8), ofAll},
+		"two sizes":  {gang(anywhere, 4, 4, 4, 5), "gpu: 18 in all, with room for 3 pods of 4, and it needs 4"},
+		"the larger is required": {func(s *platform) {
+			gang(preemption.PodGroup{MinCount: 2}, 8, 1)(s)
+			s.change("new-0", func(p *preemption.Pod) { p.Required = true })
+		}, ofAll},
 		"the larger first":   {gang(anywhere, 5, 4, 4, 4), "gpu: 18 in all, with room for 3 pods of 4, and it needs 4"},
 		"three large pods":   {gang(anywhere, 1, 5, 5, 5), "gpu: 18 in all, with room for 2 pods of 5, and it needs 3"},
 		"both are scattered": {one(preemption.Resources{gpu: 8, handles: 600}), ofAll},

@@ -116,6 +116,13 @@ func TestAPodThatMightFareBetterGetsItsOwnSearch(t *testing.T) {
 			p.withSettings(func(_ bool, e *preemption.Evaluator) { e.RecentVictims = []*preemption.Pod{pod("gone", 1, "n0")} })
 		},
 
+		"a victim of its own is stuck": func(p pair) {
+			p.change("db", func(q *preemption.Pod) { q.Priority = 1 })
+			p.add(p.b)
+			p.expect("stop db")
+			p.must(p.RemovePod("", "b"))
+			p.after(time.Hour)
+		},
 		"it may still wait":                   func(p pair) { p.beside("old", 1); p.a.Arrived = noon.Add(-time.Hour) },
 		"only its job has an old pod":         func(p pair) { p.inOneJob(); p.a.Owner.Name = "other" },
 		"only the other's job has an old pod": func(p pair) { p.inOneJob(); p.b.Owner.Name = "other" },
@@ -280,4 +287,34 @@ func TestAnIncompleteGangRulesOutNoOther(t *testing.T) {
 	s.gang(preemption.PodGroup{Name: "a"}, 1, 1)
 	s.gang(preemption.PodGroup{Name: "b"}, 1, 1)
 	s.expect("b0 on n2")
+}
+
+// The pod a may evict batch, but it has to run near batch. The pod b may evict nobody, which mostly gives it no better chance.
+func TestWhenARefusalRestsOnAVictimThatWasAccepted(t *testing.T) {
+	for name, tt := range map[string]struct {
+		prepare func(pair)
+		skips   bool
+	}{
+		"a running pod":     {func(pair) {}, true},
+		"a terminating pod": {func(p pair) { p.change("batch", func(q *preemption.Pod) { deleted(q, noon) }) }, false},
+		"among tenants":     {pair.amongTenants, false},
+	} {
+		isAsked := false
+		skips := skipsB(t, func(p pair) {
+			p.must(p.UpdateNode(&preemption.Node{Name: "n0", Labels: p.Node("n0").Labels, Allocatable: preemption.Resources{gpu: 2}}))
+			p.add(pod("batch", 1, "n0"))
+			p.change("batch", func(q *preemption.Pod) { q.Labels = map[string]string{"tier": ""} })
+			p.constrainBoth(&preemption.Constraints{PodAffinity: avoiding(selecting("tier")).PodAntiAffinity})
+			tt.prepare(p)
+			p.withSettings(func(isB bool, e *preemption.Evaluator) {
+				e.Eligible = func(*preemption.Pod, *preemption.Victim, *preemption.Node) bool {
+					isAsked = true
+					return !isB
+				}
+			})
+		})
+		if skips != tt.skips || !isAsked {
+			t.Errorf("%s: b is skipped: %t, and Eligible is asked: %t", name, skips, isAsked)
+		}
+	}
 }

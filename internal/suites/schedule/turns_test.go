@@ -246,3 +246,20 @@ func TestOnlyAGangThatCouldStartWaitsForItsEvictedPods(t *testing.T) {
 		})
 	}
 }
+
+// Each worker of the elastic job waits on a node. One of those nodes is then taken by a pod that nobody may evict.
+func TestAMemberThatLosesItsNodeIsListedOnce(t *testing.T) {
+	s := newScene(t, 2, pod("x", 0, "n0"), pod("y", 0, "n1"))
+	s.gang(preemption.PodGroup{Name: "g", MinCount: 1}, 2, 5)
+	s.expect("stop x, stop y")
+	s.must(errors.Join(s.RemovePod("", "x"), s.RemovePod("", "y"), s.AddPod(pod("db", 9, "n1"))))
+	var lost []string
+	s.expect("g0 on n0", func(d *preemption.Decision) {
+		for _, p := range d.Nominated {
+			lost = append(lost, p.Name+p.NominatedNode)
+		}
+	})
+	if !slices.Equal(lost, []string{"g1"}) {
+		t.Errorf("the changed nominations are %q", lost)
+	}
+}

@@ -124,3 +124,19 @@ func TestUndoOfAStartIsStaleIfThePodRunsElsewhere(t *testing.T) {
 		}
 	})
 }
+
+// For kube-scheduler 1.37 an empty selector covers no pod. With BudgetsRespected it covers all, as in the Eviction API.
+func TestUndoRefundsAPDBThatOnlyBudgetsRespectedHasCharged(t *testing.T) {
+	state := newScene(t, 1, webPod("", "n0"), pod("api", 9, "")).State()
+	state.AsKubeScheduler, state.Release = true, preemption.Release137
+	s := newScene(t, 0)
+	s.rebuild(state)
+	s.must(s.SetBudget(&preemption.PodDisruptionBudget{Name: "all", Selector: new(preemption.Selector), Allowed: 1}))
+	s.adjust = func(_ *preemption.Decision, e *preemption.Evaluator) { e.Budgets = preemption.BudgetsRespected }
+	s.expect("stop web", func(d *preemption.Decision) {
+		charged := s.DisruptionBudgets()[0].Allowed
+		if s.must(d.Undo(d.Stop[0])); charged != 0 || s.DisruptionBudgets()[0].Allowed != 1 {
+			t.Errorf("the PDB allows %d, and after Undo %d", charged, s.DisruptionBudgets()[0].Allowed)
+		}
+	})
+}

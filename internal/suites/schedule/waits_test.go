@@ -121,3 +121,17 @@ func TestAGangCountsOnlyOnTheHigherPodsThatItWouldWaitFor(t *testing.T) {
 		t.Error("it waits for the slow pod")
 	}
 }
+
+// A restarted tenant waits on n0 for its own old pod, which takes five minutes. The pod on n1 is deleted later, and ends sooner.
+func TestARestartedTenantStaysWithItsOldPod(t *testing.T) {
+	s := newScene(t, 2, pod("other", 9, "n1"))
+	s.gang(preemption.PodGroup{Name: "g", MinCount: 1}, 1, 5)
+	old := inGroup("g", deleted(pod("old", 5, "n0"), noon.Add(5*time.Minute)))
+	old.Owner = s.Pod("", "g0").Owner
+	s.add(old)
+	s.expect("")
+	s.change("other", func(p *preemption.Pod) { deleted(p, noon.Add(time.Second)) })
+	if s.expect(""); len(s.NominatedTo("n0")) != 1 {
+		t.Error("it does not wait on n0")
+	}
+}
