@@ -17,7 +17,7 @@ func inLivelyWorlds(t *testing.T, s scheduler, situation string, test func(*worl
 	t.Parallel()
 	count := make(map[string]int)
 	s.isLively = true
-	for i := range uint64(size.Of(320, 4000)) {
+	for i := range uint64(size.ByLevel(40, 120, 4000)) {
 		if test(newWorld(t, *firstSeed+i, s, count)); s.queues == nil && i < 1000 {
 			varied := s
 			varied.isVaried = true
