@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -157,6 +158,34 @@ func TestKeptBudgetAfterForget(t *testing.T) {
 	b.tracker.Forget(victims...)
 	if again := b.decide("third"); len(again) != 1 {
 		t.Errorf("after the eviction has failed the victims are %v, want one", again)
+	}
+}
+
+// Unlike Commit, Schedule gives a victim its TerminatesAt.
+func TestForgetTakesBackADatedEviction(t *testing.T) {
+	for _, isDeleted := range []bool{false, true} { // a request that has failed may have taken effect
+		b := newBurst(t, 1, 1)
+		b.tracker.OnAdd(podOn("", "api", 9, "cpu", "4"), false)
+		var victims []*preemption.Pod
+		b.tracker.Do(func(c *preemption.Cluster) {
+			for d, err := range c.Schedule(t.Context(), time.Now(), nil) {
+				if victims = d.Stop; err != nil || len(victims) != 1 {
+					t.Fatalf("victims %v, %v; want one", victims, err)
+				}
+			}
+		})
+		want, allowed := preemption.NotTerminating, int32(1)
+		if isDeleted {
+			b.change(0, func(p *v1.Pod) { p.DeletionTimestamp = new(metav1.Now()) })
+			b.deliver(0)
+			want, allowed = preemption.TerminatingByPreemption, 0
+		}
+		b.tracker.Forget(victims...)
+		b.tracker.Do(func(c *preemption.Cluster) {
+			if got, pdb := c.Pod("default", "web-0").Termination, c.DisruptionBudgets()[0]; got != want || pdb.Allowed != allowed {
+				t.Errorf("deleted %t: the termination is %v and the PDB allows %d, want %v and %d", isDeleted, got, pdb.Allowed, want, allowed)
+			}
+		})
 	}
 }
 
