@@ -85,6 +85,50 @@ func TestCensusesAfterUpdates(t *testing.T) {
 	}
 }
 
+// Two large services and a small one have terms on the same topology keys. No selection may get the census of another.
+func TestEachSelectionHasItsOwnCensus(t *testing.T) {
+	s := newServices(t, 1)
+	avoiding := func(key, app string) *Constraints {
+		return &Constraints{PodAntiAffinity: []PodAffinityTerm{{TopologyKey: key, Selector: selecting(app)}}}
+	}
+	add := func(app string, c *Constraints, pods int) {
+		for range pods {
+			p := s.bound(s.replica(app))
+			p.Constraints = c
+			s.must(s.AddPod(p))
+		}
+	}
+	check := func(app string, c *Constraints) {
+		p := s.replica(app)
+		p.Constraints = c
+		got, _ := s.answersOf(InterPodAffinity(), p, s.Cluster)
+		if want, _ := s.answersOf(InterPodAffinity(), p, struct{ View }{s.Cluster}); !slices.Equal(got, want) {
+			t.Errorf("for %s with %+v the filter says:\n%v\nand without indexes:\n%v", app, c, got, want)
+		}
+	}
+	check("other", avoiding("host", "web"))
+	check("other", avoiding("host", "cache"))
+	add("batch", avoiding("disk", "web"), manyPods)
+	check("web", nil)
+	add("small", &Constraints{PodAntiAffinity: []PodAffinityTerm{{TopologyKey: "host", Selector: &Selector{MatchLabels: map[string]string{"app": "web"}}}}}, 9)
+	check("web", nil)
+}
+
+// The node of a pod changes twice, so the second reading has to take back what the first has counted.
+func TestACensusFollowsSeveralChangesOfOneNode(t *testing.T) {
+	s := newServices(t, 1)
+	p, node := s.replica("cache"), s.nodes[len(s.nodes)-1].Name
+	for range 4 {
+		got, _ := s.answersOf(InterPodAffinity(), p, s.Cluster)
+		if want, _ := s.answersOf(InterPodAffinity(), p, struct{ View }{s.Cluster}); !slices.Equal(got, want) {
+			t.Fatalf("the filter says:\n%v\nand without indexes:\n%v", got, want)
+		}
+		further := s.replica("web")
+		further.NodeName = node
+		s.must(s.AddPod(further))
+	}
+}
+
 func TestOnlySoManyCensusesAreKept(t *testing.T) {
 	s := newServices(t, 1)
 	for i := range 2 * mostCensuses {

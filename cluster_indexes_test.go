@@ -83,6 +83,7 @@ func (u *updater) must(err error) {
 
 func (u *updater) node(i int) *Node {
 	n := &Node{Name: fmt.Sprint("n", i), Allocatable: Resources{CPU: 6 + u.Int64N(6), Memory: 20}, Unschedulable: u.IntN(6) == 0}
+	n.Labels = map[string]string{"pool": "shared"}
 	if u.IntN(4) == 0 {
 		n.Taints = []Taint{{Key: fmt.Sprint("pool", u.IntN(2)), Effect: NoSchedule}}
 	}
@@ -96,6 +97,9 @@ func (u *updater) pod() *Pod {
 	}
 	if u.IntN(12) == 0 { // the engine gains and loses this dimension
 		p.Requests[Memory] = 1
+	}
+	if p.Labels["app"] == "2" {
+		p.NodeSelector = map[string]string{"pool": "shared"}
 	}
 	if queues := u.cluster.Queues(); len(queues) > 0 {
 		p.Queue = queues[u.IntN(2)].Name

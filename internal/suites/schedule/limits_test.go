@@ -187,3 +187,43 @@ func TestUndoTakesBackOneOfTwoAtomicGroups(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+// Ads may use 12 GPUs. Its victim of 8 runs again, and only one of the three nominees of 4 can keep its quota. Two further
+// nominees need none of that quota.
+func TestUndoTakesTheQuotaOfThePreemptorAndThenOfTheLowestNominee(t *testing.T) {
+	s := atItsLimit(t)
+	s.teams(&preemption.Queue{Name: "ads", Limit: preemption.Resources{gpu: 12}}, team("lab", "", 0))
+	s.add(on("n0", of("ads", "preemptor", 9, 4, "")))
+	d := s.decisions()[0]
+	for _, p := range []*preemption.Pod{of("ads", "lower", 5, 4, ""), of("ads", "higher", 7, 4, ""), of("ads", "without GPUs", 1, 0, ""), of("lab", "theirs", 1, 4, "")} {
+		s.must(s.Nominate(p, map[string]string{"ads": "n1", "lab": "n2"}[p.Queue]))
+	}
+	s.must(d.Undo(d.Stop[0]))
+	if got, want := nominationsIn(d), map[string]string{"preemptor": "", "lower": ""}; !maps.Equal(got, want) {
+		t.Errorf("the nominations are %v, want %v", got, want)
+	}
+	s.wantUse(12)
+}
+
+// Ads is over its lowered limit of GPUs. The victim has none, so it may run again whatever the others use.
+func TestALimitOfAnotherResourceDoesNotConcernUndo(t *testing.T) {
+	s := atItsLimit(t)
+	s.addNode("plain", "", preemption.Resources{preemption.CPU: 1})
+	s.add(withCores(1, of("ads", "victim", 0, 0, "plain")), withCores(1, of("ads", "urgent", 9, 0, "")))
+	d := s.decisions()[0]
+	s.add(of("ads", "late", 9, 8, "n1"))
+	s.must(d.Undo(d.Stop[0]))
+}
+
+// The gang's evicted pod is still stopping. Its replacement needs the room of low, but not its quota.
+func TestAGangThatOnlyHoldsRoomMayUseAllOfItsLimit(t *testing.T) {
+	s, old := atItsLimit(t), inGroup("job", deleted(of("ads", "old", 9, 8, "n1"), noon.Add(30*time.Second)))
+	s.teams(&preemption.Queue{Name: "ads", Limit: preemption.Resources{gpu: 16}})
+	s.job(inGroup("job", on("n0", of("ads", "new", 9, 8, ""))), 1)
+	old.Termination = preemption.TerminatingByPreemption
+	s.add(old)
+	if s.play(time.Second); len(s.NominatedTo("n0")) != 1 {
+		t.Error("it holds no room")
+	}
+	s.want(0)
+}

@@ -3,6 +3,7 @@ package schedule_test
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -261,5 +262,26 @@ func TestAMemberThatLosesItsNodeIsListedOnce(t *testing.T) {
 	})
 	if !slices.Equal(lost, []string{"g1"}) {
 		t.Errorf("the changed nominations are %q", lost)
+	}
+}
+
+// The scheduler has restarted, so only the groups say who belongs to a gang. An urgent pod takes the room of the first gang's head.
+func TestAllGroupsOfADisplacedGangLoseTheirNodes(t *testing.T) {
+	s := newScene(t, 3)
+	s.guarantee("unused", nil) // among tenants, a pod that fits clears the nomination that it displaces
+	for _, job := range []string{"a", "b"} {
+		s.must(s.SetCompositePodGroup(&preemption.CompositePodGroup{Name: job, DisruptionMode: preemption.DisruptAll}))
+	}
+	for i, group := range []preemption.PodGroup{{Name: "head", Parent: "a"}, {Name: "worker", Parent: "a"}, {Name: "other", Parent: "b"}} {
+		s.gang(group, 1, 1)
+		s.change(group.Name+"0", func(p *preemption.Pod) { p.NominatedNode = fmt.Sprint("n", i) })
+	}
+	s.add(pod("urgent", 9, ""))
+	for d, err := range s.Schedule(t.Context(), noon, nil) {
+		s.must(err)
+		if got, want := nominationsIn(d), map[string]string{"head0": "", "worker0": ""}; !maps.Equal(got, want) {
+			t.Errorf("%v changes the nominations %v, want %v", describe(d), got, want)
+		}
+		break
 	}
 }
