@@ -137,3 +137,41 @@ func TestASparseArrayYieldsWhatWasSet(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+// A caller changes a label in place, and then passes the pod to UpdatePod. Three nodes have one pod each.
+func TestTheIndexOfLabelsFollowsAChangeInPlace(t *testing.T) {
+	for name, change := range map[string]func(labels map[string]string){
+		"a new label":   func(labels map[string]string) { labels["app"] = "web" },
+		"another value": func(labels map[string]string) { labels["app"] = "db" },
+		"no label":      func(labels map[string]string) { delete(labels, "app") },
+	} {
+		for changed := range 3 {
+			var state ClusterState
+			for i, labels := range []map[string]string{{"app": "web"}, {"app": "db"}, {}} {
+				n := &Node{Name: fmt.Sprint("n", i)}
+				state.Nodes, state.Pods = append(state.Nodes, n), append(state.Pods, &Pod{Name: fmt.Sprint("p", i), NodeName: n.Name, Labels: labels})
+			}
+			c, err := NewCluster(state)
+			if err != nil {
+				t.Fatal(err)
+			}
+			selected := func() (got []*Pod) {
+				web := &Selector{MatchExpressions: []Requirement{{"app", SelectorIn, []string{"web"}}}}
+				lists, _ := c.lookUp(&c.topology.labels, c.boundIDs, nil, web)
+				for _, id := range slices.Concat(lists...) {
+					got = append(got, c.pods.at(id).pod)
+				}
+				return got
+			}
+			selected() // this builds the index
+			change(state.Pods[changed].Labels)
+			if err := c.UpdatePod(state.Pods[changed]); err != nil {
+				t.Fatal(err)
+			}
+			want := keep(state.Pods, func(p *Pod) bool { return p.Labels["app"] == "web" })
+			if got := selected(); !slices.Equal(sortedNames(got), sortedNames(want)) {
+				t.Errorf("after %s for p%d it selects %v, want %v", name, changed, got, want)
+			}
+		}
+	}
+}
