@@ -17,7 +17,7 @@ func TestIndexesAreAsDefined(t *testing.T) {
 	t.Parallel()
 	for name, check := range map[string]func(*Cluster) error{
 		"least pods": checkLeastPods, "ledger": checkLedger, "terminating pods": checkTerminating,
-		"labels of nominees": checkNomineesByLabel, "closed nodes": checkClosedNodes,
+		"labels of nominees": checkNomineesByLabel, "closed nodes": checkClosedNodes, "outlook": checkOutlook,
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(size.ByLevel(12, 40, 400)) {
@@ -92,6 +92,21 @@ func checkLedger(c *Cluster) error {
 			got.ties != mostTies && (last.Unique || !maps.Equal(x.tied[got.ties].NodeSelector, last.NodeSelector)) {
 			return fmt.Errorf("%+v of %s does not describe its last pod %+v", got, n.Name, last)
 		}
+	}
+	return nil
+}
+
+// The outlook lists each node of an atomic group that has a terminating pod. Among tenants such a pod has left its group.
+func checkOutlook(c *Cluster) error {
+	isEnding := len(c.Queues()) == 0 && slices.ContainsFunc(c.State().Pods, func(p *Pod) bool { return p.Group != "" && isTerminating(p) })
+	var want []int
+	for i, n := range c.Nodes() {
+		if slices.ContainsFunc(c.PodsOn(n), func(p *Pod) bool { return isTerminating(p) || p.Group != "" && isEnding }) {
+			want = append(want, i)
+		}
+	}
+	if got := slices.Collect(c.outlookFor(&Gang{Priority: 9}, waitingTop, never).DepartingFrom(0)); !slices.Equal(got, want) {
+		return fmt.Errorf("the nodes with departures are %v, want %v", got, want)
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ func TestIndexesEqualThoseOfARebuiltCluster(t *testing.T) {
 	for name, describe := range map[string]func(*Cluster) []string{
 		"ledger": describeLedger, "least pods": describeLeastPods, "ranks of nominees": describeRanks,
 		"labels of nominees": describeNomineesByLabel, "closed nodes": describeClosedNodes, "terminating pods": describeLeaving,
+		"outlooks": describeOutlooks,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -159,6 +160,15 @@ func (u *updater) update() {
 		if len(pods) > 0 {
 			u.must(c.RemovePod("", pods[u.IntN(len(pods))].Name))
 		}
+	case 7: // only the termination changes, so the pod keeps its place in the table
+		if members := keep(pods, func(p *Pod) bool { return p.Group != "" && p.NodeName != "" }); len(members) > 0 {
+			p := members[u.IntN(len(members))].Clone()
+			p.Termination, p.TerminatesAt = NotTerminating, time.Time{}
+			if u.IntN(3) == 0 {
+				p.Termination, p.TerminatesAt = TerminatingOther, indexNoon
+			}
+			u.must(c.UpdatePod(p))
+		}
 	default:
 		u.setPod()
 	}
@@ -181,6 +191,18 @@ func describeLedger(c *Cluster) (lines []string) {
 					}
 				}
 			}
+		}
+	}
+	return lines
+}
+
+func describeOutlooks(c *Cluster) (lines []string) {
+	demands := c.roomQuery(new(Pod), []demand{{name: CPU, amount: 3}}).Demands
+	for i, top := range []int64{waitingTop, 2} {
+		outlook := c.outlookFor(&Gang{Priority: []int32{9, 3}[i]}, top, startOf(indexNoon.Add(time.Minute)))
+		lines = append(lines, fmt.Sprint(top, slices.Collect(outlook.DepartingFrom(0))))
+		for node := range outlook.OpenFor(demands).All {
+			lines = append(lines, fmt.Sprint(top, node, outlook.AppendOptions(nil, node, demands, 2)))
 		}
 	}
 	return lines
