@@ -190,3 +190,23 @@ func TestTheIndexOfLabelsFollowsAChangeInPlace(t *testing.T) {
 		}
 	}
 }
+
+// An atomic group has a pod on each of two nodes. Only the first pod changes, but the outlook has to read both nodes again.
+func TestAnOutlookFollowsATerminationOnAnotherNode(t *testing.T) {
+	state := ClusterState{PodGroups: []*PodGroup{{Name: "job", DisruptionMode: DisruptAll}}}
+	for _, name := range []string{"a", "b"} {
+		state.Nodes, state.Pods = append(state.Nodes, &Node{Name: name}), append(state.Pods, &Pod{Name: name, NodeName: name, Group: "job"})
+	}
+	c, err := NewCluster(state)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, termination := range []Termination{NotTerminating, TerminatingOther, NotTerminating} {
+		if err := c.UpdatePod(&Pod{Name: "a", NodeName: "a", Group: "job", Termination: termination}); err != nil {
+			t.Fatal(err)
+		}
+		if err := checkOutlook(c); err != nil {
+			t.Errorf("with the termination %v: %v", termination, err)
+		}
+	}
+}
