@@ -155,6 +155,37 @@ func preemptForUrgent(t *testing.T, tracker *stable.Tracker) (victims []*preempt
 	return victims
 }
 
+// The pod "low" becomes a victim before informers report its binding, and its eviction fails.
+func TestForgetLeavesAnAssumedVictimOnItsNode(t *testing.T) {
+	for sign, bindingFails := range map[string]func(*stable.Tracker, []*preemption.Pod){
+		"a second Forget": func(tracker *stable.Tracker, victims []*preemption.Pod) { tracker.Forget(victims...) },
+		"a deletion that a finalizer holds up": func(tracker *stable.Tracker, _ []*preemption.Pod) {
+			low := podOn("", "low", 0, "cpu", "4")
+			low.DeletionTimestamp = new(metav1.Now())
+			tracker.OnUpdate(nil, low)
+		},
+	} {
+		tracker := trackerOf(t, nodeWith("n", "cpu", "4", "pods", "9"), podOn("", "low", 0, "cpu", "4"))
+		if err := tracker.Assume(tracker.Pending(v1.DefaultSchedulerName)[0], "n"); err != nil {
+			t.Fatal(err)
+		}
+		low := func() (p *preemption.Pod) {
+			tracker.Do(func(c *preemption.Cluster) { p = c.Pod("default", "low") })
+			return p
+		}
+		tracker.OnAdd(podOn("", "urgent", 9, "cpu", "4"), false)
+		victims := preemptForUrgent(t, tracker)
+		tracker.Forget(victims...)
+		if p := low(); p.NodeName != "n" || p.Termination != preemption.NotTerminating {
+			t.Errorf("the pod is on %q with the termination %v, but it should run on n", p.NodeName, p.Termination)
+		}
+		bindingFails(tracker, victims)
+		if p := low(); p.NodeName != "" {
+			t.Errorf("the pod still holds room on %s after %s", p.NodeName, sign)
+		}
+	}
+}
+
 // A finalizer keeps the pod after its deletion.
 func TestADeletedNomineeLosesItsRoom(t *testing.T) {
 	for _, inStatus := range []string{"n", ""} { // the status may not show the nomination yet
