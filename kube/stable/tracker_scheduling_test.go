@@ -231,7 +231,15 @@ func TestTrackerKeepsNothingOfDeletedObjects(t *testing.T) {
 	objects := []metav1.Object{labelled(podOn("", "p", 0), "gang", "job"), nodeWith("n"), budget("1", "")}
 	tracker := trackerOf(t, objects...)
 	tracker.SetPodHook(readLabels)
-	tracker.Do(func(*preemption.Cluster) {})
+	if err := tracker.SetQueue(&preemption.Queue{Name: "team"}); err != nil {
+		t.Fatal(err)
+	}
+	tracker.SetQueueOf(func(*v1.Pod) string { return "team" })
+	tracker.Do(func(c *preemption.Cluster) {
+		if err := c.Nominate(c.Pod("default", "p"), "n"); err != nil {
+			t.Fatal(err)
+		}
+	})
 	if err := tracker.Assume(tracker.Pending(v1.DefaultSchedulerName)[0], "n"); err != nil {
 		t.Fatal(err)
 	}
