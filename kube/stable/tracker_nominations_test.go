@@ -13,7 +13,7 @@ import (
 )
 
 // The team runs a pod of 4 CPUs, and the pod "urgent" needs 4 more. Node n has room for both, so only the limit calls for a victim.
-func TestALateReportReplacesNoNewerDecision(t *testing.T) {
+func TestALateReportNominatesNoPodAboveALimit(t *testing.T) {
 	type step func(*testing.T, *stable.Tracker)
 	reportPod := func(change func(*v1.Pod)) step {
 		return func(_ *testing.T, tracker *stable.Tracker) {
@@ -60,21 +60,18 @@ func TestALateReportReplacesNoNewerDecision(t *testing.T) {
 		{"the report comes twice", []step{preempt, forget, report("n"), report("n")}, ""},
 		{"another update comes first", []step{preempt, forget, report(""), report("n")}, ""},
 		{"an older nomination is reported first", []step{preempt, nominate("small"), forget, report("n"), report("small")}, ""},
-		{"a decision has cleared the nomination", []step{preempt, nominate(""), report("n")}, ""},
-		{"one call has made and cleared it", []step{nominate("n", ""), report("n")}, ""},
-		{"a decision has moved the nomination", []step{preempt, nominate("small"), report("n")}, "small"},
-		{"a late clearing leaves a new nomination", []step{preempt, report("n"), nominate(""), nominate("n"), report("")}, "n"},
-		{"somebody else clears the nomination", []step{preempt, report("n"), report("")}, ""},
-		{"somebody else clears one that was made anew", []step{preempt, report("n"), nominate("", "n"), report("")}, ""},
-		{"somebody else nominates after a failed request", []step{preempt, forget, report("small")}, "small"},
-		{"a report ends the wait for older ones", []step{preempt, nominate("small"), report("small"), report("n")}, "n"},
+		{"one call has made and cleared the nomination", []step{nominate("n", ""), report("n")}, ""},
+		{"the second eviction fails too", []step{preempt, forget, preempt, forget, report("n")}, ""},
 		{"the pod evicts again after the report", []step{preempt, forget, report("n"), preempt}, "n"},
 		{"the pod evicts again before the report", []step{preempt, forget, preempt, report("n")}, "n"},
-		{"the second eviction fails too", []step{preempt, forget, preempt, forget, report("n")}, ""},
 		{"the eviction succeeds", []step{preempt, report("n")}, "n"},
-		{"the limit has been raised for both", []step{preempt, setLimit(8), forget, report("n")}, "n"},
-		{"a later nomination counts", []step{preempt, forget, report("n"), report("small")}, "small"},
-		{"it counts too if the first was reported in time", []step{preempt, report("n"), forget, report("small")}, "small"},
+		{"the limit has room for both by now", []step{preempt, forget, setLimit(8), report("n")}, "n"},
+		{"a lowered limit leaves the nomination", []step{preempt, setLimit(2), report("n")}, "n"},
+		{"a nomination above a lowered limit is reported after an older clearing", []step{report("small"), nominate("n"), report(""), report("n")}, "n"},
+		{"it stays away once a decision has cleared it", []step{nominate("n"), nominate(""), report("n")}, ""},
+		{"somebody else clears it after a failed request", []step{preempt, forget, preempt, report("n"), report("")}, ""},
+		{"another scheduler nominates the pod", []step{report("n")}, "n"},
+		{"it does so again after a decision has cleared that", []step{report("small"), nominate(""), report("n")}, "n"},
 		{"a new pod has taken the name", []step{preempt, forget, reportSuccessor}, "n"},
 	} {
 		for name, newTracker := range map[string]func(*testing.T, ...metav1.Object) *stable.Tracker{"default": trackerOf, "imitation": imitationOf} {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -155,34 +156,26 @@ func preemptForUrgent(t *testing.T, tracker *stable.Tracker) (victims []*preempt
 	return victims
 }
 
-// The pod "low" becomes a victim before informers report its binding, and its eviction fails.
-func TestForgetLeavesAnAssumedVictimOnItsNode(t *testing.T) {
-	for sign, bindingFails := range map[string]func(*stable.Tracker, []*preemption.Pod){
-		"a second Forget": func(tracker *stable.Tracker, victims []*preemption.Pod) { tracker.Forget(victims...) },
-		"a deletion that a finalizer holds up": func(tracker *stable.Tracker, _ []*preemption.Pod) {
-			low := podOn("", "low", 0, "cpu", "4")
-			low.DeletionTimestamp = new(metav1.Now())
-			tracker.OnUpdate(nil, low)
-		},
+// The pod "low" becomes a victim before informers report its binding.
+func TestForgetOfAnAssumedVictim(t *testing.T) {
+	for _, test := range []struct{ failures, node string }{
+		{"eviction", "n"}, {"binding", ""}, {"eviction binding", ""}, {"binding eviction", ""},
 	} {
 		tracker := trackerOf(t, nodeWith("n", "cpu", "4", "pods", "9"), podOn("", "low", 0, "cpu", "4"))
-		if err := tracker.Assume(tracker.Pending(v1.DefaultSchedulerName)[0], "n"); err != nil {
+		pending := tracker.Pending(v1.DefaultSchedulerName)[0]
+		if err := tracker.Assume(pending, "n"); err != nil {
 			t.Fatal(err)
 		}
-		low := func() (p *preemption.Pod) {
-			tracker.Do(func(c *preemption.Cluster) { p = c.Pod("default", "low") })
-			return p
-		}
 		tracker.OnAdd(podOn("", "urgent", 9, "cpu", "4"), false)
-		victims := preemptForUrgent(t, tracker)
-		tracker.Forget(victims...)
-		if p := low(); p.NodeName != "n" || p.Termination != preemption.NotTerminating {
-			t.Errorf("the pod is on %q with the termination %v, but it should run on n", p.NodeName, p.Termination)
+		podOfRequest := map[string]*preemption.Pod{"binding": pending, "eviction": preemptForUrgent(t, tracker)[0]}
+		for request := range strings.FieldsSeq(test.failures) {
+			tracker.Forget(podOfRequest[request])
 		}
-		bindingFails(tracker, victims)
-		if p := low(); p.NodeName != "" {
-			t.Errorf("the pod still holds room on %s after %s", p.NodeName, sign)
-		}
+		tracker.Do(func(c *preemption.Cluster) {
+			if p := c.Pod("default", "low"); p.NodeName != test.node || p.Termination != preemption.NotTerminating {
+				t.Errorf("failed %s: the pod is on %q with the termination %v, want it on %q with none", test.failures, p.NodeName, p.Termination, test.node)
+			}
+		})
 	}
 }
 
