@@ -88,3 +88,50 @@ func TestCheckResultPrefersFewerPodsToWaitFor(t *testing.T) {
 		wantVerdict(t, preemptiontest.CheckResult(c, nil, urgent(), r, preemptiontest.Settings{Most: 3}), want)
 	}
 }
+
+// Three pods hang, and the pod "runs" could make room. The preemptor may evict it unless all three were its own victims.
+func TestChecksKnowWhenAPreemptorEvictsNobodyMore(t *testing.T) {
+	now := time.Unix(10_000, 0)
+	for _, queues := range [][]*preemption.Queue{nil, {{Name: "team"}}} {
+		for _, ownDecisions := range []int{2, 3} {
+			state := fullNodes(t, "a 0 2", "b 1 2", "c 2 2", "runs 3 2")
+			state.Now, state.Queues = now, queues
+			preemptor := urgent()
+			for _, p := range append(state.Pods, preemptor) {
+				if queues != nil {
+					p.Queue = "team"
+				}
+			}
+			c, e, settings := fixture.NewCluster(t, state), preemption.Evaluator{}, preemptiontest.Settings{Most: 4}
+			for i, name := range []string{"a", "b", "c"} {
+				if i < ownDecisions {
+					r, err := e.Preempt(t.Context(), c, preemptor)
+					if err != nil || c.Commit(r) != nil {
+						t.Fatal("the decision against", name, "has failed:", err)
+					}
+				}
+				hanging := c.Pod("", name).Clone()
+				hanging.Termination, hanging.TerminatesAt = preemption.TerminatingByPreemption, now.Add(-time.Hour)
+				if err := c.UpdatePod(hanging); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			runs, n := c.Pod("", "runs"), c.Node("n3")
+			eviction := &preemption.Result{
+				Outcome: preemption.OutcomePreempt, Node: n, Victims: []*preemption.Victim{preemption.NewPodVictim(runs, n)}, Delete: []*preemption.Pod{runs},
+			}
+			refusal := &preemption.Result{Outcome: preemption.OutcomeUnhelpful, Exact: true}
+			right, wrong := eviction, refusal
+			if ownDecisions == 3 {
+				right, wrong = refusal, eviction
+			}
+			if err := preemptiontest.CheckResult(c, nil, preemptor, right, settings); err != nil {
+				t.Errorf("%d queues, %d decisions: the check refuses the right answer: %v", len(queues), ownDecisions, err)
+			}
+			if preemptiontest.CheckResult(c, nil, preemptor, wrong, settings) == nil {
+				t.Errorf("%d queues, %d decisions: the check accepts the outcome %v", len(queues), ownDecisions, wrong.Outcome)
+			}
+		}
+	}
+}
