@@ -78,7 +78,7 @@ func TestCommitGroupProperty(t *testing.T) {
 		}
 		// A member that the plan leaves out loses its nomination, but a cluster that lacks the member has none to clear.
 		inCluster := func(p *preemption.Pod) bool { return !slices.Contains(g.Members, p) || slices.Contains(s.Pods, p) }
-		want := evicted(s.ClusterState, r.Delete, naive.Filtered(r.ClearNominations, inCluster))
+		want := evicted(s.ClusterState, r.Delete, withGangMates(s.ClusterState, naive.Filtered(r.ClearNominations, inCluster), g.Members[0]))
 		for _, a := range r.Assignments {
 			switch {
 			case r.Nomination == preemption.SetNomination && a.Node != nil:
@@ -112,7 +112,7 @@ func withDecision(t *rapid.T, s preemption.ClusterState, victims []*preemption.P
 
 // committed is the state after a decision, written down.
 func committed(s preemption.ClusterState, r *preemption.Result) preemption.ClusterState {
-	s = evicted(s, r.Delete, r.ClearNominations)
+	s = evicted(s, r.Delete, withGangMates(s, r.ClearNominations, r.Preemptor))
 	if (naive.Case{ClusterState: s}).VictimsBefore("1.35") { // victims that are terminating are marked too
 		for _, p := range r.Terminating {
 			marked := *p
@@ -127,6 +127,23 @@ func committed(s preemption.ClusterState, r *preemption.Result) preemption.Clust
 		s = nominatedIn(s, r.Preemptor, "")
 	}
 	return s
+}
+
+// withGangMates adds the other nominees of each atomic group that loses a nomination, unless it is the preemptor's group.
+func withGangMates(s preemption.ClusterState, cleared []*preemption.Pod, preemptor *preemption.Pod) []*preemption.Pod {
+	if s.AsKubeScheduler {
+		return cleared
+	}
+	unitOf := func(p *preemption.Pod) string {
+		unit, _ := naive.Case{ClusterState: s}.UnitOf(p)
+		return unit
+	}
+	return slices.Concat(cleared, naive.Filtered(s.Pods, func(p *preemption.Pod) bool {
+		unit := unitOf(p)
+		hasLostOne := slices.ContainsFunc(cleared, func(other *preemption.Pod) bool { return unitOf(other) == unit })
+		isNominee := p.NodeName == "" && p.NominatedNode != ""
+		return isNominee && unit != "" && unit != unitOf(preemptor) && hasLostOne && !slices.Contains(cleared, p)
+	}))
 }
 
 // evicted is the state with pods on their way out and others without nomination.
