@@ -236,23 +236,33 @@ func TestShortlistIsAsCheapAsTheSearchOfAllNodes(t *testing.T) {
 
 // A cycle also lets gangs wait for pods of their own priority, and restarted jobs for their slow old pods.
 func TestShortlistEvictsNoMoreInACycle(t *testing.T) {
-	firstDecision := func(ctx context.Context, x *crowd) (refusals int, cost score.Plan) {
+	firstDecision := func(ctx context.Context, x *crowd) *preemption.Decision {
 		for d, err := range x.cluster(t).Schedule(ctx, x.now, nil) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return min(len(d.Refusal), 1), price(&preemption.GangResult{Delete: d.Stop}, true)
+			return d
 		}
-		return 0, score.Free
+		return new(preemption.Decision)
+	}
+	costOf := func(d *preemption.Decision, byDevices bool) score.Plan {
+		return price(&preemption.GangResult{Delete: d.Stop}, byDevices)
+	}
+	mayAwait := func(d *preemption.Decision, p *preemption.Pod) bool {
+		isOnItsNode := func(nominee *preemption.Pod) bool { return nominee.NominatedNode == p.NodeName }
+		return p.Termination == preemption.TerminatingOther && slices.ContainsFunc(d.Nominated, isOnItsNode)
 	}
 	for seed := range uint64(size.ByLevel(20, 150, 1500)) {
 		x := newCrowd(seed)
 		x.state.DisruptionBudgets = nil
 		x.state.Pods = slices.DeleteFunc(x.state.Pods, func(p *preemption.Pod) bool { return p.NodeName == "" && p.Group == "" })
-		refused, cost := firstDecision(fixture.Strict(t), x)
-		refusedByAll, ofAll := firstDecision(fixture.Hooked(t, &attempts.Hook{Skip: shortlist}), x)
-		if refused > refusedByAll || refused == refusedByAll && cost.Compare(ofAll) > 0 {
-			t.Errorf("seed %d: the victims cost %+v with the shortlist, and %+v without", seed, cost, ofAll)
+		d, ofAll := firstDecision(fixture.Strict(t), x), firstDecision(fixture.Hooked(t, &attempts.Hook{Skip: shortlist}), x)
+		isDearer := func(byDevices bool) bool { return costOf(d, byDevices).Compare(costOf(ofAll, byDevices)) > 0 }
+		// No gang waits for a further deleted pod only to evict fewer devices.
+		otherWaitsMore := slices.ContainsFunc(x.state.Pods, func(p *preemption.Pod) bool { return mayAwait(ofAll, p) && !mayAwait(d, p) })
+		refused, refusedByAll := d.Refusal != "", ofAll.Refusal != ""
+		if !refusedByAll && (refused || isDearer(true) && (!otherWaitsMore || isDearer(false))) {
+			t.Errorf("seed %d: the victims cost %+v with the shortlist, and %+v without; refused: %t", seed, costOf(d, true), costOf(ofAll, true), refused)
 		}
 	}
 }
